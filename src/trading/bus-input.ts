@@ -10,7 +10,7 @@ export type BusInput =
   | { readonly kind: "note"; readonly from: string; readonly note: StructuredNote }
   | { readonly kind: "outage"; readonly detail: string }
   | { readonly kind: "recovered" }
-  /** It is an input so that sessions which were recorded without it replay with the same journal entries. */
+  /** An input, so that a tape has it and its replay makes the same journal entries. */
   | { readonly kind: "keepSignals"; readonly epoch: number }
   /** An input for the same reason. */
   | ({ readonly kind: "sendAhead" } & AheadTerms)

@@ -1,17 +1,16 @@
 import { expect, test } from "vitest";
 import { defineAgent } from "../agents/define-agent.ts";
 import { onBarsOf } from "../agents/strategy/declared-agent.ts";
-import { rulesOf } from "../core/rules.ts";
 import { discardingJournal } from "../kernel/journal-port.ts";
 import { type ScenarioSections, scenarioOf, VENUE } from "../testing/scenario-text.ts";
-import { World, type WorldOptions } from "./world.ts";
+import { World } from "./world.ts";
 
 const SEALED = VENUE.replace(
   "fees:",
   "rules: { auctions: { batch: { window: 1s } }, commitReveal: { reveal: 300ms, collateral: 100, penalty: 25 } }, fees:",
 );
 
-function start(sections: ScenarioSections, options: Partial<WorldOptions> = {}): World {
+function start(sections: ScenarioSections): World {
   const strategy = onBarsOf(
     defineAgent(() => ({ onBar: () => undefined })),
     { interval: "1m" },
@@ -21,7 +20,7 @@ function start(sections: ScenarioSections, options: Partial<WorldOptions> = {}):
     desks: ["{ name: desk, cash: { USD: 1000 } }"],
     ...sections,
   });
-  return new World(scenario, { journal: discardingJournal, factories: new Map([["a.ts", strategy]]), ...options });
+  return new World(scenario, { journal: discardingJournal, factories: new Map([["a.ts", strategy]]) });
 }
 
 test.each([
@@ -30,9 +29,8 @@ test.each([
     "a.ts could never place an order: XSIM takes orders in ACME only after a commit",
   ],
   [{ population: [] }, "a.ts could never get a bar: nobody else trades at XSIM"],
-])("a strategy that could do nothing is refused, unless its run was recorded so: %#", (sections, message) => {
+])("a strategy that could do nothing is refused: %#", (sections, message) => {
   expect(() => start(sections)).toThrow(message);
-  expect(start(sections, { rules: { ...rulesOf({}), "able-strategies": false } }).desks).toHaveLength(1);
 });
 
 test("a strategy in a market with others starts", () => {

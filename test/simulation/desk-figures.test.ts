@@ -7,8 +7,6 @@ import type { CandleQuestion } from "../../src/agents/strategy/candle-service.ts
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { chatStatus } from "../../src/cli/chat/chat-status.ts";
 import { statusText } from "../../src/cli/operate/status-text.ts";
-import { rulesOfEdition } from "../../src/core/rules.ts";
-import { StrategyScores } from "../../src/desk/strategies/strategy-score.ts";
 import { statusOf } from "../../src/live/desk/desk-status.ts";
 import { DeskMetrics } from "../../src/live/metrics/desk-metrics.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
@@ -60,13 +58,13 @@ describe("the fill rate", () => {
   ] as const)("leaves out the exits that the desk withdraws: %s, %o", async (kind, exits) => {
     const rig = judged(kind);
     const read = metricsOf(rig);
-    const asBefore = new StrategyScores(rig.desk.roster, rulesOfEdition(3));
-    rig.desk.observers.add(asBefore);
+    let allOrders = 0;
+    rig.desk.observers.add({ onFinal: () => void allOrders++ });
     close(rig.submit({ ...BUY, exits }).run(2));
     const whole = { state: "enabled", orders: 2, fillRatePercent: 100 };
     expect(statusAt(rig).strategies).toMatchObject([whole]);
     expect(await read("ordered_lots_total")).toBe(await read("filled_lots_total"));
-    expect(asBefore.of(0).orders).toBeGreaterThan(2);
+    expect(allOrders).toBeGreaterThan(2);
     expect(statusAt(rig.crash().start()).strategies).toMatchObject([whole]);
   });
 

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
-import { rulesOf } from "../../src/core/rules.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { PositionChanges } from "../../src/live/alerts/position-changes.ts";
 import { RunTracker } from "../../src/runs/performance/sources/run-tracker.ts";
@@ -63,7 +62,7 @@ function holder(qty: number, told: Record<string, ClosedTrade[]>, paid: number[]
   return onBarsOf(strategy, { interval: "5s" });
 }
 
-function play({ short, reports = "USD", rules }: { short: number; reports?: string; rules?: string }) {
+function play({ short, reports = "USD" }: { short: number; reports?: string }) {
   const told: Record<string, ClosedTrade[]> = {};
   const paid: number[] = [];
   const factories = new Map([
@@ -73,7 +72,7 @@ function play({ short, reports = "USD", rules }: { short: number; reports?: stri
     ["down", holder(-short, told)],
   ]);
   const scenario = parseScenario(SCENARIO.replace("REPORTS", reports), "net.yaml");
-  const world = new World(scenario, { journal: discardingJournal, factories, rules: rulesOf({ rules }) });
+  const world = new World(scenario, { journal: discardingJournal, factories });
   const tracker = RunTracker.attach(world) ?? expect.unreachable();
   const [desk] = world.desks;
   const chat = new PositionChanges(desk, { market: "", fills: [], entryFees: {}, alerts: {} });
@@ -107,9 +106,4 @@ test("a trade in a foreign currency has the exchange rate's move in all three", 
 
 test("bars of five seconds have the payments that come every four", () => {
   expect(play({ short: 1 }).paid.slice(0, 6)).toEqual([0.001, 0.001, 0.001, 0.001, 0.002, 0.001]);
-});
-
-test("under the rules of 0.3.0, positions that cancel out pay nothing", () => {
-  const { up, down } = play({ short: 100, rules: "0.3.0" });
-  expect([up.funding, down.funding, up.others[0]]).toEqual([0, 0, undefined]);
 });

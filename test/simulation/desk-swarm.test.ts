@@ -167,7 +167,9 @@ test.each(SEEDS)("behind a rate limit, such a swarm never trades with itself or 
   const [desk] = world.desks;
   const trades: string[] = [];
   const overshot: number[] = [];
+  let longestQueue = 0;
   desk.observers.add({
+    onDecided: () => void (longestQueue = Math.max(longestQueue, desk.path.execution.waiting(0))),
     onFill: ({ market, side, fillId }, order, { kind }) => {
       if (kind !== "booked" || order === undefined) return;
       trades.push(`${market} ${fillId}`);
@@ -176,7 +178,8 @@ test.each(SEEDS)("behind a rate limit, such a swarm never trades with itself or 
     },
   });
   world.kernel.run(SECONDS * NS_PER_SECOND);
-  expect(desk.path.execution.hasTakenTurns).toBe(true);
+  // More than a second's worth of messages has waited, so the agents have taken turns.
+  expect(longestQueue).toBeGreaterThan(12);
   expect(trades.length).toBeGreaterThan(50);
   expect(trades).toEqual([...new Set(trades)]);
   expect(overshot).toEqual([]);

@@ -165,7 +165,7 @@ describe("a provisional fill", () => {
     play("filled");
     const standby = newDesk();
     for (const entry of desk.memory.entries()) standby.memory.follow({ entry, atNs: 0 });
-    desk.memory.witness = (entry) => standby.memory.follow({ entry, atNs: desk.acting.nowNs });
+    desk.memory.listeners.add((entry) => standby.memory.follow({ entry, atNs: desk.acting.nowNs }));
     play("fillReverted");
     expect(standby.path.portfolio.positions[0].lots).toBe(0);
     expect(standby.memory.hash()).toBe(desk.memory.hash());

@@ -49,7 +49,7 @@ export class ExitPauses {
     if (isStopped(order)) return isReal ? URGENT_PAUSE_NS_MAX : PAUSE_NS_MAX;
     if (order.slice?.fired === undefined) return PAUSE_NS_MAX;
     // A pair's stop rests nowhere, and overtakes a close that goes in steps only at its next attempt.
-    if (hedges.of(order.agent, order.market)?.stepLots !== undefined) return URGENT_PAUSE_NS_MAX;
+    if (hedges.of(order.agent, order.market) !== undefined) return URGENT_PAUSE_NS_MAX;
     return isReal ? CLOSE_PAUSE_NS_MAX : URGENT_PAUSE_NS_MAX;
   }
 }

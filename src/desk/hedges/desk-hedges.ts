@@ -160,7 +160,6 @@ export class DeskHedges implements DeskObserver, DurableStage {
     const pair: HedgedPair = { agent, lead, hedge, terms, lotSizes, ...marks, isLate: false, entriesFromNs: 0 };
     this.#desk.hedges.add(pair);
     this.#workers.set(pair, new PairWorker(pair, this.#host));
-    if (!this.#host.closesInSteps) return pair;
     const close = new PairClose(pair, this.#host, () => this.#host.write(this.#entryOf(pair)));
     this.#closes.set(pair, close);
     pair.stepLots = (order) => close.stepLots(order);

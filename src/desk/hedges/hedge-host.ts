@@ -10,8 +10,6 @@ import type { OrderPath } from "../order-path/order-path.ts";
 /** What the hedges of one order path need of their desk. */
 export interface HedgeHost {
   readonly path: OrderPath;
-  /** The rule `stepped-closes`. */
-  readonly closesInSteps: boolean;
   nowNs(): Nanos;
   /** One side of a book, from its best price. That is the only level unless the desk follows the book. */
   levels(market: number, side: Side): readonly PriceLevel[];

@@ -37,8 +37,6 @@ interface Window {
 /** Measures a provider's stream while it runs, so that it is seen to get worse before it fails. */
 export class ProviderQuality {
   readonly total: FeedCounts = noCounts();
-  /** Whether the last judgement has let a bad percentile pass, because the delays are over. */
-  hasRecoveredEarly = false;
   /** While the percentile of delays is bad. */
   #recovery: DelayRecovery | undefined;
   #current: Window = newWindow();
@@ -106,7 +104,6 @@ export class ProviderQuality {
       this.#current = newWindow();
       this.#windowEndsNs = nowNs + WINDOW_NS;
     }
-    this.hasRecoveredEarly = false;
     const messages = this.#sum("messages") + this.#sum("rejected");
     if (this.#sum("gaps") > policy.gapsMax) return `${this.#sum("gaps")} gaps`;
     if (messages < MESSAGES_TO_JUDGE) {
@@ -120,8 +117,7 @@ export class ProviderQuality {
       return undefined;
     }
     this.#recovery ??= new DelayRecovery(policy.delayNsMax);
-    this.hasRecoveredEarly = this.#recovery.hasRecovered;
-    return this.hasRecoveredEarly ? undefined : `delays of ${Math.round(delayNs / 1e6)} ms`;
+    return this.#recovery.hasRecovered ? undefined : `delays of ${Math.round(delayNs / 1e6)} ms`;
   }
 
   report(nowNs: Nanos): ProviderReport {

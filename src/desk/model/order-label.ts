@@ -2,8 +2,6 @@
 export interface OrderLabel {
   readonly orderId: number;
   readonly tag?: string | undefined;
-  /** Filled by the desk's earlier orders under this id. Only release 0.2.0 reads it. */
-  readonly filledLots?: number | undefined;
   /** For a strategy's entry: whether its lots join those with the nearest stop, or those with equal exits. */
   readonly joins?: "nearest" | "equal" | undefined;
   /** Set for an order of `agent.quote`, which must not outlast its strategy's life. */

@@ -38,7 +38,7 @@ export class AccountSync {
   /** By venue. */
   readonly seen: readonly SeenAccount[];
   /** Set for good once there are too many finished orders. They are then forgotten early. */
-  isCrowded = false;
+  #isCrowded = false;
   /** By venue, for real exchanges. */
   readonly followers = new Map<number, AccountFollower>();
   readonly unknownPast: UnknownPast;
@@ -143,12 +143,12 @@ export class AccountSync {
   }
 
   get #settledFillsNs(): Nanos {
-    return this.#options.executionPolicy.settledFillsNs ?? (this.isCrowded ? SETTLED_FILLS_NS : Infinity);
+    return this.#options.executionPolicy.settledFillsNs ?? (this.#isCrowded ? SETTLED_FILLS_NS : Infinity);
   }
 
   #forgetDone(): void {
     const { host, executionPolicy, books } = this.#options;
-    this.isCrowded ||= books.done.length >= DONE_ORDERS_MAX;
+    this.#isCrowded ||= books.done.length >= DONE_ORDERS_MAX;
     const settledNs = Math.min(...this.seen.map((account) => account.settledNs));
     // A fill of a forgotten order would pass for a trade by hand.
     const oldestNs =

@@ -20,7 +20,7 @@ export interface HedgedPair extends ByLeg<number>, HedgeMarks {
   isLate: boolean;
   /** Entries wait until then, after a hedge has failed. */
   entriesFromNs: Nanos;
-  /** How much of an order may leave now, if it closes the pair in steps. Left out under the rules of earlier releases. */
+  /** How much of an order may leave now, if it closes the pair in steps. Set once the pair is added. */
   stepLots?: (order: CheckedOrder) => Lots;
 }
 

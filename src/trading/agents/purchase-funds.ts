@@ -102,21 +102,6 @@ export class PurchaseFunds {
     });
   }
 
-  /** Before the rule `turns-for-cash`, all that an agent bought at once shared its cash. */
-  shareAll(orders: readonly Held[]): Funded[] {
-    const funded = orders.map((held): Funded => {
-      const isShared = isFitted(held);
-      const lots = held.request.qtyLots;
-      return { ...held, wantedLots: lots, isShared, lots, lacksCash: false };
-    });
-    const shared = funded.filter(({ isShared }) => isShared);
-    if (shared.length === 0) return funded;
-    const { cash } = this.#host.meansOf(orders[0].agent);
-    const room = shared.reduce((left, held) => left - this.#orderCost(held), cash);
-    cut(shared, room, (held) => this.#lotCost(held, { leverage: 1 }));
-    return funded;
-  }
-
   /** Whether the funds or a budget fall short of what these orders would reserve now. */
   lackReserves(orders: readonly Funded[]): boolean {
     return this.#paidAlike(orders).some((alike) => {

@@ -205,7 +205,7 @@ test("a venue treats the orders of a desk's agents as those of all others", () =
     outside: { zoe: scripted({ 2: submit }), maker: scripted({ 1: quote(100_000) }) },
   });
   const sent: unknown[] = [];
-  world.venues[0].watcher = {
+  world.venues[0].listeners.add({
     command: (_, words, at) => {
       const doubles = new Float64Array(words.buffer, words.byteOffset, words.length >> 1);
       if (words[at] === RecordKind.submitOrder && sideOf(words[at + CommandWord.flags]) === Side.buy)
@@ -216,7 +216,7 @@ test("a venue treats the orders of a desk's agents as those of all others", () =
         ]);
     },
     report: () => {},
-  };
+  });
   world.kernel.run(6 * NS_PER_SECOND);
   const [, ...both] = sent;
   expect(both).toHaveLength(2 * orders.length);

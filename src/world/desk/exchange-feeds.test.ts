@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import type { AgentFactory, BookLevel, FeedOptions } from "../../agents/port.ts";
 import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
-import { rulesOfEdition, TODAYS_RULES } from "../../core/rules.ts";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
@@ -19,7 +18,7 @@ const QUOTE = { kind: "quote", bidTicks: 99, bidLots: 5, askTicks: 101, askLots:
 const textOf = (levels: readonly BookLevel[]) =>
   levels.map(({ lots, priceTicks }) => `${lots}@${priceTicks}`).join(" ");
 
-function subscribed(options: FeedOptions, { rules = TODAYS_RULES, venue = "exchange: binance" } = {}) {
+function subscribed(options: FeedOptions, { venue = "exchange: binance" } = {}) {
   const seen: string[] = [];
   const create: AgentFactory = ({ market }) => ({
     onStart: (agent) => agent.subscribe(market, options),
@@ -35,7 +34,7 @@ agents: [{ name: mine, file: agent, desk: alpha }]`,
     "feed.yaml",
   );
   const journal = new SimulatedJournal(() => undefined, []).open();
-  const desk = prepareDesk(scenario, { name: "alpha", factories: new Map([["agent", create]]), journal, rules });
+  const desk = prepareDesk(scenario, { name: "alpha", factories: new Map([["agent", create]]), journal });
   const { kernel, venues } = new StandaloneDesk(scenario, { desk, startNs: 0, life: 1 });
   const streams: string[] = [];
   venues[0].relay.outside = (words) => {
@@ -95,13 +94,6 @@ test.each<[FeedOptions, string]>([
 test("only an agent that reads the best prices has the exchange send each of them", () => {
   const feeds: FeedOptions[] = [{}, SNAPSHOTS, { depth: "trades" }, { depth: "levels" }];
   expect(feeds.map((options) => subscribed(options).streams.includes("top"))).toEqual([true, true, false, false]);
-});
-
-test("the tape of an earlier release is refused its snapshots, as it was", () => {
-  const { desk, streams, pass } = subscribed(SNAPSHOTS, { rules: rulesOfEdition(2) });
-  expect(pass(BOOK, QUOTE)).toEqual([]);
-  expect(streams).toEqual(["quotes", "status"]);
-  expect(desk.monitor.agentFailures.size).toBe(0);
 });
 
 test("a book that the line doubts is not trusted, whatever quotes come", () => {
