@@ -1,3 +1,4 @@
+import { z } from "zod";
 import { defaultInformationBrokerParameters, informationBroker } from "../agents/swarm/brokers/information-broker.ts";
 import { defaultSignalBuyerParameters, signalBuyer } from "../agents/swarm/brokers/signal-buyer.ts";
 import { coalitionMember, defaultCoalitionParameters } from "../agents/swarm/coalition/coalition-member.ts";
