@@ -22,7 +22,7 @@ async function play(
   let trades: ClosedTrade[] = [];
   const look: Step = (agent, market) => {
     holdings.push(agent.holding(market));
-    trades = agent.trades(market).map((trade) => Object.assign(trade, { profit: cents(trade.profit) }));
+    trades = agent.trades(market).map((trade) => Object.assign(trade, { net: cents(trade.net) }));
   };
   const steps = Array.from({ length: 10 }, (_, day) => [look, ...(script.at(day) ?? [])]);
   await scripted(data, steps, options);
@@ -50,7 +50,7 @@ describe.each([
         { ...held, entryPrice: 4800, bestPrice, barsHeld: 2 },
         { ...held, entryPrice: 4800 + gap, bestPrice: bestPrice + gap, barsHeld: 3 },
       ]);
-      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), profit: sign * 2 * 60 * 50 }]);
+      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), net: sign * 2 * 60 * 50 }]);
     });
 
     test("keeps what it has realized before, and averages an addition with the moved entry", async () => {
@@ -58,14 +58,14 @@ describe.each([
       const { holdings, trades } = await play(contracts, script, ACCOUNT);
       expect(holdings[4]).toMatchObject({ qty: 2 * sign, entryPrice: 4810 + gap, entries: 2 });
       // The three contracts gain 10, 60 and 40 points.
-      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), profit: sign * 110 * 50 }]);
+      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), net: sign * 110 * 50 }]);
     });
 
     test("that has closed before it stays as it was, and the next begins at the new prices", async () => {
       const { trades } = await play(contracts, [[entry(1)], [close], [], [entry(1)], [], [close]], ACCOUNT);
       expect(trades).toMatchObject([
-        { ...story, exitMs: dayMs(2), profit: sign * 10 * 50 },
-        { ...story, entryMs: dayMs(4), exitMs: dayMs(6), profit: sign * 40 * 50 },
+        { ...story, exitMs: dayMs(2), net: sign * 10 * 50 },
+        { ...story, entryMs: dayMs(4), exitMs: dayMs(6), net: sign * 40 * 50 },
       ]);
     });
   });
@@ -85,7 +85,7 @@ describe.each([
         entries: 1,
         tag: "in",
       });
-      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), profit: sign * 20 * 12 }]);
+      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), net: sign * 20 * 12 }]);
     });
 
     test("keeps what it has realized before, and averages an addition with the divided entry", async () => {
@@ -93,7 +93,7 @@ describe.each([
       const { holdings, trades } = await play({ AAA }, script);
       expect(holdings[5]).toMatchObject({ qty: 20 * split * sign, entryPrice: 123 / split, entries: 2 });
       // In the old shares, three times ten gain 3, 12 and 6.
-      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), profit: sign * 210 }]);
+      expect(trades).toMatchObject([{ ...story, exitMs: dayMs(6), net: sign * 210 }]);
     });
   });
 
@@ -110,13 +110,13 @@ describe.each([
       { qty: 0, entries: 0 },
       { qty: 2 * sign, entryPrice: 52, entries: 1, barsHeld: 1 },
     ]);
-    expect(trades.at(-1)).toMatchObject({ ...story, entryMs: dayMs(4), exitMs: dayMs(6), profit: sign * 6 });
+    expect(trades.at(-1)).toMatchObject({ ...story, entryMs: dayMs(4), exitMs: dayMs(6), net: sign * 6 });
   });
 
   test("keeps its entry through a dividend, which is no part of its profit", async () => {
     const AAA = days([100, 100, [100, 120, 80, 100], { close: 95, dividend: 5 }, 97, 97]);
     const { holdings, trades } = await play({ AAA }, [[entry(10)], [], [], [close]]);
     expect(holdings[3]).toMatchObject({ qty: 10 * sign, entryPrice: 100, bestPrice: sign > 0 ? 114 : 76 });
-    expect(trades).toMatchObject([{ ...story, exitMs: dayMs(4), profit: sign * -30 }]);
+    expect(trades).toMatchObject([{ ...story, exitMs: dayMs(4), net: sign * -30 }]);
   });
 });

@@ -26,27 +26,27 @@ async function roundTrip(entry: Step, ...[data, options]: Setting) {
   return { told, rows: trades };
 }
 
-test.each<[string, Step, Setting, Pick<ClosedTrade, "profit" | "net"> & Partial<ClosedTrade>]>([
+test.each<[string, Step, Setting, Pick<ClosedTrade, "net"> & Partial<ClosedTrade>]>([
   [
     "a move of the exchange rate",
     buy(50),
     [{ ACME: days(flat(7)) }, { currency: "EUR", rates: { EURUSD: days([1, 1, 1, 1.25, 1.25, 1.25, 1.25]) } }],
-    { profit: 0, net: -1000 },
+    { net: -1000 },
   ],
   [
     "a dividend",
     buy(50),
     [{ ACME: days([...flat(3), ...flat(4, 98)]) }, raw({ dividends: { [weekday(3)]: 2 } })],
-    { profit: -100, dividends: 100, net: 0 },
+    { dividends: 100, net: 0 },
   ],
   [
     "a short position's dividend",
     sell(50),
     [{ ACME: days([...flat(3), ...flat(4, 98)]) }, raw({ dividends: { [weekday(3)]: 2 } })],
-    { profit: 100, dividends: -100, net: 0 },
+    { dividends: -100, net: 0 },
   ],
-  ["interest", sell(50), [{ ACME: days(flat(7)) }, { borrow: 0.36 }], { profit: 0, funding: 30, net: -30 }],
-  ["a fraction that a split pays out", buy(285), TEN_TO_ONE, { profit: 280, net: 282.5 }],
+  ["interest", sell(50), [{ ACME: days(flat(7)) }, { borrow: 0.36 }], { funding: 30, net: -30 }],
+  ["a fraction that a split pays out", buy(285), TEN_TO_ONE, { net: 282.5 }],
   [
     "a roll",
     buy(2),
@@ -54,12 +54,12 @@ test.each<[string, Step, Setting, Pick<ClosedTrade, "profit" | "net"> & Partial<
       { ESH4: days(flat(5, 5000)), ESM4: days(flat(7, 5050)) },
       { cash: 1e6, fee: 8e-6, instruments: { ES: { rollDays: 1 } } },
     ],
-    { profit: -8.04, net: -16.08 },
+    { net: -16.08 },
   ],
-])("a trade's net counts %s", async (_, entry, [data, options], { profit, net, funding = 0, dividends = 0 }) => {
+])("a trade's net counts %s", async (_, entry, [data, options], { net, funding = 0, dividends = 0 }) => {
   const { told, rows } = await roundTrip(entry, data, options);
-  expect(told.map((trade) => [trade.profit, trade.net, trade.funding, trade.dividends].map(cents))).toEqual([
-    [profit, net, funding, dividends],
+  expect(told.map((trade) => [trade.net, trade.funding, trade.dividends].map(cents))).toEqual([
+    [net, funding, dividends],
   ]);
   expect(cents(rows.reduce((sum, row) => sum + row.profit, 0))).toBe(net);
   expect(told[0].exitMs).toBe(Date.parse(weekday(5)));
@@ -67,24 +67,16 @@ test.each<[string, Step, Setting, Pick<ClosedTrade, "profit" | "net"> & Partial<
 
 test("a trade that a reverse split ends is listed", async () => {
   const { told, rows } = await roundTrip(buy(7), ...TEN_TO_ONE);
-  const ending = { exitMs: Date.parse(weekday(3)), exitReason: "split", profit: 3.5 };
-  expect([told, rows]).toMatchObject([[{ ...ending, net: rows[0].profit }], [ending]]);
+  const ending = { exitMs: Date.parse(weekday(3)), exitReason: "split" };
+  expect([told, rows]).toMatchObject([[{ ...ending, net: 3.5 }], [{ ...ending, profit: 3.5 }]]);
 });
 
-test("under the rules of 0.3.0 a strategy sees the trades that it saw then", async () => {
-  const [data, options] = TEN_TO_ONE;
-  expect((await roundTrip(buy(7), data, { ...options, rules: "0.3.0" })).told).toEqual([]);
-  const saturdayMs = Date.parse("2024-01-06");
-  expect((await roundTrip(buy(285), data, { ...options, rules: "0.3.0" })).told).toStrictEqual([
-    {
-      side: "long",
-      entryMs: Date.parse(weekday(1)),
-      exitMs: saturdayMs,
-      profit: 280,
-      exitReason: "order",
-      tag: undefined,
-    },
-  ]);
+test("reading a trade's profit fails, while copies and JSON have only its fields", async () => {
+  const [trade] = (await roundTrip(buy(285), ...TEN_TO_ONE)).told;
+  expect((): unknown => Reflect.get(trade, "profit")).toThrow("a trade has no profit: read net");
+  const fields = ["side", "entryMs", "exitMs", "exitReason", "tag", "net", "funding", "dividends"];
+  for (const copy of [{ ...trade }, structuredClone(trade)]) expect(Object.keys(copy)).toEqual(fields);
+  expect(JSON.parse(JSON.stringify(trade))).toEqual(trade);
 });
 
 test("random strategies are told the rows of trades.csv", () => {

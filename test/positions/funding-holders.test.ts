@@ -167,10 +167,10 @@ test("funding that is listed after its trade has ended joins that trade, and the
   stage.call("trend", ["close", "ETHUSDT"]);
   stage.pass(45_000);
   const trades = rig.desk.agents.members[1]?.strategy?.trades.last(rig.desk.options.markets[0]);
-  const cents = trades?.map(({ profit, funding, net }) => [profit, funding, net].map((amount) => amount.toFixed(2)));
+  const cents = trades?.map(({ funding, net }) => [funding, net].map((amount) => amount.toFixed(2)));
   expect(cents).toEqual([
-    ["-6.01", "3.00", "-9.01"],
-    ["-6.01", "0.00", "-6.01"],
+    ["3.00", "-9.01"],
+    ["0.00", "-6.01"],
   ]);
   expect(rig.said.at(-1)).toContain("FUNDING trend-1 ETHUSDT on BINANCE; -3.00 USDT, which belongs to a trade that is");
   expect(await checkNetProfits(rig)).toBe(1);

@@ -30,12 +30,12 @@ export const everyExit = scripted(
     },
     3: (agent) => agent.setExits("B", { trail: "1%", trailAfter: "2%", takeProfit: null }),
     9: (agent) => {
-      for (const { side, entryMs, exitMs, profit, exitReason, tag, net, funding, dividends } of [
+      for (const { side, entryMs, exitMs, exitReason, tag, net, funding, dividends } of [
         ...agent.trades("A"),
         ...agent.trades("B", 1),
       ]) {
-        note(agent, "trades", [side, entryMs, exitMs, profit, exitReason, tag ?? null, net, funding, dividends]);
-        agent.plot(exitReason, profit);
+        note(agent, "trades", [side, entryMs, exitMs, net, exitReason, tag ?? null, funding, dividends]);
+        agent.plot(exitReason, net);
       }
     },
   },

@@ -26,7 +26,7 @@ class EveryExit(Strategy):
         elif step == 9:
             for trade in self.trades("A") + self.trades("B", 1):
                 self.state.setdefault("trades", []).append(list(trade.to_dict().values()))
-                self.plot(trade.exit_reason, trade.profit)
+                self.plot(trade.exit_reason, trade.net)
 
     def on_fill(self, fill: Fill) -> None:
         if fill.exit:

@@ -57,7 +57,7 @@ export default ({ market }) => ({ onBar(agent) {
   if (held.qty === 0) agent.sell(market, { value, exits: { stopLoss: "9%", holdMax: "6d" }, tag: last?.exitReason });
   else if (held.barsHeld === 1) agent.sell(market, { value, tag: held.tag });
   else if (held.barsHeld === 2) agent.setExits(market, { stopLoss: null });
-  else if (last?.profit < 0) agent.close(market, { share: 0.5 });
+  else if (last?.net < 0) agent.close(market, { share: 0.5 });
 } });`;
 
 test.each([
@@ -111,6 +111,12 @@ test.each(["return 1;", "return agent.close(market) > 0;"])(
     await expect(unchecked(fileWith(body))).rejects.toThrow("a handler returns nothing");
   },
 );
+
+test("the sandbox refuses a trade's profit, as a backtest does", async () => {
+  const code = REMEMBERING.replace("last?.net", "last?.profit");
+  const agent = await proxyAgent(checkedScript(code));
+  expect(() => runBacktest({ agent, bars, others: [other] })).toThrow("a trade has no profit: read net");
+});
 
 test("the sandbox has no files, network or environment", async () => {
   const { url, received } = await modelServer(() => ({ body: {} }));

@@ -151,7 +151,7 @@ test("wherever the desk dies, targets, trail and trades go on, and a standby agr
       { 2: (self) => self.buy("A", { qty: 100, exits }) },
       {
         onBars: (self) =>
-          void (trades = self.trades("A").map(({ exitReason, profit }) => `${exitReason} ${Math.round(profit)}`)),
+          void (trades = self.trades("A").map(({ exitReason, net }) => `${exitReason} ${Math.round(net)}`)),
       },
     );
     const rig = start(agent, closes, { diesAfter }).runTo();

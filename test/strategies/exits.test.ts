@@ -135,8 +135,7 @@ describe.each([
       2: (agent) => agent[enter]("A", { qty: 10 }),
       3: (agent) => seen.push(agent.holding("A")) + agent.close("A", { share: 0.25 }),
       4: (agent) => agent.close("A", { tag: "out" }),
-      5: (agent) =>
-        seen.push(agent.trades("A").map((trade) => [trade.profit, trade.exitReason, closeOf(trade.exitMs)])),
+      5: (agent) => seen.push(agent.trades("A").map((trade) => [trade.net, trade.exitReason, closeOf(trade.exitMs)])),
     };
     expect(run(steps, [0, 5, 2, 3, 3]).held).toEqual([0, 90, 100, 75, 0]);
     expect(seen).toMatchObject([

@@ -24,3 +24,11 @@ test("trades whose fills have no numbers find their own results, also after thos
   hearOfTrade();
   expect(log.last(market).map(({ net }) => net)).toEqual([1, 2, 3]);
 });
+
+test("a saved trade that has only a profit has that as its net", () => {
+  const story = { side: "long", entryMs: 0, exitMs: 1, exitReason: "stop", tag: undefined } as const;
+  const log = new TradeLog(() => []);
+  log.restore({ open: [], closed: [{ ...market, trade: { ...story, profit: -7 } }] }, [market]);
+  expect(log.last(market)).toStrictEqual([{ ...story, net: -7, funding: 0, dividends: 0 }]);
+  expect((): unknown => Reflect.get(log.last(market)[0], "profit")).toThrow("read net");
+});

@@ -40,6 +40,14 @@ export interface TradeStep {
 /** The latest closed trades of a market by the host's books, oldest first. */
 export type ResultsOf = (market: Market) => readonly TradeResult[];
 
+export const NO_PROFIT_TEXT = "trades: a trade has no profit: read net, which is its result after all costs";
+
+const NO_PROFIT: PropertyDescriptor = {
+  get(): never {
+    throw new TypeError(NO_PROFIT_TEXT);
+  },
+};
+
 /** A strategy's trades from flat to flat: the open ones for `holding`, and the last closed ones for `trades`. */
 export class TradeLog {
   /** Whether any trade is open. */
@@ -52,10 +60,9 @@ export class TradeLog {
   readonly #closed = new Map<Market, LoggedTrade[]>();
   /** Undefined where nothing is saved. */
   #unsaved: SavedTrades["closed"][number][] | undefined;
-  readonly #resultsOf: ResultsOf | undefined;
+  readonly #resultsOf: ResultsOf;
 
-  /** @param resultsOf left out under the rules of earlier releases, whose trades had no `net` */
-  constructor(resultsOf?: ResultsOf) {
+  constructor(resultsOf: ResultsOf) {
     this.#resultsOf = resultsOf;
   }
 
@@ -104,13 +111,14 @@ export class TradeLog {
   last(market: Market, count = TRADES_MAX): ClosedTrade[] {
     const closed = this.#closed.get(market) ?? [];
     const wanted = closed.slice(Math.max(0, closed.length - Math.min(count, TRADES_MAX)));
-    if (this.#resultsOf === undefined) return wanted.map((trade) => Object.assign({}, trade) as ClosedTrade);
     const results = wanted.length === 0 ? [] : this.#resultsOf(market);
     // Funding may have been listed since the exit.
     return wanted.map((trade) =>
-      withNet(
-        trade,
-        results.findLast(({ id }) => id === trade.result?.id),
+      refusingProfit(
+        withNet(
+          trade,
+          results.findLast(({ id }) => id === trade.result?.id),
+        ),
       ),
     );
   }
@@ -196,7 +204,7 @@ export class TradeLog {
 
   /** The host may have booked further trades by now. One that has ended without a fill is its latest. */
   #resultClosedBy(market: Market, tradeId: string): TradeResult | undefined {
-    const results = this.#resultsOf?.(market) ?? [];
+    const results = this.#resultsOf(market);
     const lastId = this.#closed.get(market)?.at(-1)?.result?.id ?? -Infinity;
     const unseen = results.slice(results.findLastIndex(({ id }) => id <= lastId) + 1);
     // Some exchanges give fills no numbers, and the books may hold trades that an earlier release has logged without theirs.
@@ -213,11 +221,16 @@ export class TradeLog {
 }
 
 /** @param latest the host's record of it, if it still has one */
-function withNet({ result, foreign, ...trade }: LoggedTrade, latest = result): ClosedTrade {
+function withNet({ result, foreign, profit, ...trade }: LoggedTrade, latest = result): ClosedTrade {
   const { net, funding = 0, dividends = 0 } = latest ?? {};
-  if (net === undefined) return { ...trade, net: trade.profit - funding, funding, dividends };
+  if (net === undefined) return { ...trade, net: profit - funding, funding, dividends };
   if (foreign === undefined) return { ...trade, net, funding, dividends };
   return { ...trade, net: foreign.rate * (net + funding) + foreign.gain - funding, funding, dividends };
+}
+
+/** A trade's `profit` would be undefined, and so never below 0. The getter is not enumerable, so copies and JSON skip it. */
+function refusingProfit(trade: ClosedTrade): ClosedTrade {
+  return Object.defineProperty(trade, "profit", NO_PROFIT);
 }
 
 /** @param worth what a fill has brought in, in the account's currency */

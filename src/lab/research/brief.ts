@@ -47,7 +47,7 @@ export default defineAgent(({ market, indicators, parameters: { length = 14 } })
 Use one handler. With onBar(agent, bar), each instrument has its own instance on a shared account. With onBars(agent, bars), one instance gets the setup's markets.
 A bar is { market, openMs, closeMs, open, high, low, close, volume }, and a market is { symbol }. Orders fill from the next bar on.
 agent: equity, cash, orders, late, isWarmingUp, state (JSON that outlasts restarts), holding(market) -> { qty, entryPrice, value, stopPrice, profitPrice, barsHeld, entries, bestPrice, gain },
-history(market, count) -> bars, oldest first; trades(market, count) -> closed { exitMs, profit, exitReason }, oldest first;
+history(market, count) -> bars, oldest first; trades(market, count) -> closed { exitMs, net, exitReason }, oldest first;
 buy and sell(market, { one of qty | value | equity: "20%" | risk: "1%" (lost at the stop), price (a limit), expireAfter: "3d", exits, tag }) -> id;
 cancel(market, id), cancelAll(market), close(market, { share }), setExits(market, exits), target({ [symbol]: shareOfEquity }, { tolerance }), plot(name, value). Negative holdings and shares are short.
 buy, sell, close and target also take at: "close", to trade at the market at the next close instead of the next opening.

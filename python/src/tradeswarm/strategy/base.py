@@ -33,7 +33,6 @@ from .values import (
     Side,
     Target,
     Trade,
-    trade_of,
 )
 
 _Value = TypeVar("_Value")
@@ -235,7 +234,7 @@ class Strategy:
     def trades(self, market: Market | str, count: int | None = None) -> list[Trade]:
         """The last closed trades, at most 100, oldest first. They outlast restarts."""
         rows = self._engine_link.call("trades", self._engine_link.name_of(market), fields(count=count))
-        return [trade_of(row) for row in rows]
+        return [Trade._make(row) for row in rows]
 
     def book(self, market: Market | str) -> Book:
         """A market's order book when this handler began, without the desk's own orders."""

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from typing import Any, Literal, NamedTuple, TypedDict
+from typing import Literal, NamedTuple, NoReturn, TypedDict
 
 Side = Literal["buy", "sell"]
 OrderType = Literal["limit", "market", "stop", "stopLimit"]
@@ -133,43 +133,29 @@ class Holding(_HoldingTuple):
     gain: float = 0.0
 
 
-class _TradeFields(NamedTuple):
+class Trade(NamedTuple):
+    """A position from its first entry until it was closed."""
+
     side: Literal["long", "short"]
     entry_ms: int
     exit_ms: int
-    profit: float
+    net: float
+    """What it has made in all, in the account's currency: its profit in `trades.csv`."""
     exit_reason: str
     tag: str | None
-
-
-class Trade(_TradeFields):
-    """A position from its first entry until it was closed. `profit` is the change of the price less fees.
-
-    `net`, `funding` and `dividends` are read by name. They are not among the six values that it unpacks to.
-    """
-
-    net: float = float("nan")
-    """What it has made in all, in the account's currency: its profit in `trades.csv`."""
-    funding: float = float("nan")
+    funding: float
     """The funding and interest that it has paid; negative if received."""
-    dividends: float = float("nan")
+    dividends: float
     """The dividends that it has received; negative if a short position has paid them."""
 
+    @property
+    def profit(self) -> NoReturn:
+        """An AttributeError would let `getattr(trade, "profit", 0)` hide every loss."""
+        raise TypeError("trades: a trade has no profit: read net, which is its result after all costs")
+
     def to_dict(self) -> dict[str, object]:
-        """All nine values by name, as `pandas.DataFrame` needs them to show the last three."""
-        return {**self._asdict(), "net": self.net, "funding": self.funding, "dividends": self.dividends}
-
-    def __repr__(self) -> str:
-        return f"{super().__repr__()[:-1]}, net={self.net!r}, funding={self.funding!r}, dividends={self.dividends!r})"
-
-
-def trade_of(row: Sequence[Any]) -> Trade:
-    """From the engine's row, which has the last three values only under today's rules."""
-    count = len(Trade._fields)
-    trade = Trade._make(row[:count])
-    if len(row) > count:
-        trade.net, trade.funding, trade.dividends = row[count:]
-    return trade
+        """All values by name."""
+        return self._asdict()
 
 
 class Order(NamedTuple):

@@ -23,7 +23,7 @@ export function comingAccounts(agent: HostedAgent, present: AccountView, bars: r
   const { multiplier = 1 } = market.instrument;
   const open = agent.strategy?.trades.openIn(market);
   const trade = open && { ...open };
-  const trades = new TradeLog();
+  const trades = new TradeLog(() => []);
   trades.setOpen(market, trade);
   return bars.map((bar) => {
     trades.onBar(bar);

@@ -35,15 +35,15 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     trades: (agent, symbol, { count }: { count?: number }) =>
       agent
         .trades(symbol, count)
-        .map(({ side, entryMs, exitMs, profit, exitReason, tag = null, net, funding, dividends }) => [
+        .map(({ side, entryMs, exitMs, net, exitReason, tag = null, funding, dividends }) => [
           side,
           entryMs,
           exitMs,
-          profit,
+          net,
           exitReason,
           tag,
-          // Under the rules of earlier releases a trade has none of them.
-          ...[net, funding, dividends].filter(Number.isFinite),
+          funding,
+          dividends,
         ]),
     late: (agent) => agent.late,
     symbols: (agent) => agent.symbols,

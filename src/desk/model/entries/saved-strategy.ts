@@ -42,8 +42,6 @@ export interface ClosedTrade {
   readonly side: "long" | "short";
   readonly entryMs: number;
   readonly exitMs: number;
-  /** The change of the price less fees, in the account's currency. `net` is the whole result. */
-  readonly profit: number;
   /**
    * What it has made in all, in the account's currency: its profit in `trades.csv`. That counts funding, dividends, the
    * fees of rolls, cash paid at a split, and moves of the exchange rate.
@@ -61,6 +59,8 @@ export interface ClosedTrade {
 
 /** A closed trade as a strategy's log keeps it. Earlier releases kept neither `net` nor its parts. */
 export interface LoggedTrade extends Omit<ClosedTrade, "net" | "funding" | "dividends"> {
+  /** The change of the price less fees, in the account's currency. It stands for `net` where the host has no record. */
+  readonly profit: number;
   /** The host's record of it, as it was at the exit. */
   readonly result?: TradeResult;
   /** For a desk's trade in a foreign currency: that currency's worth at the exit, and what its moves had brought. */

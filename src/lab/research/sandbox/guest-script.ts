@@ -1,3 +1,5 @@
+import { NO_PROFIT_TEXT } from "../../../agents/strategy/trade-log.ts";
+
 /** The calls and fields of `agent` that pass to the real one as they are. */
 export const CALLS = [
   "buy",
@@ -110,6 +112,8 @@ for (const name of ${JSON.stringify(CALLS)})
     hasActed ||= name !== "trades";
     return send(name, ...given);
   };
+const NO_PROFIT = { get() { throw new TypeError(${JSON.stringify(NO_PROFIT_TEXT)}); } };
+agent.trades = (...given) => send("trades", ...given).map((trade) => Object.defineProperty(trade, "profit", NO_PROFIT));
 agent.plot = (name, value) => send("plot", name, numberOf(value));
 for (const name of ${JSON.stringify(FIELDS)}) Object.defineProperty(agent, name, { get: () => send(name) });
 Object.freeze(Object.setPrototypeOf(agent, only("agent")));
