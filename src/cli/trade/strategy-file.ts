@@ -115,7 +115,7 @@ export async function openStrategyFile(
   const name = strategyNameOf(file);
   const create = await loadFreshAgent(path);
   const settings = barSettingsOf(create);
-  const { stated, warning } = deskExportOf(create);
+  const stated = deskExportOf(create);
   const { exchanges = [] } = flags;
   const offered = marketsByExchange({ file, settings, listed }, flags);
   const symbols = overAll(offered.map((each) => each.symbols));
@@ -168,7 +168,6 @@ export async function openStrategyFile(
   const warnings = lacksInterval
     ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
     : [];
-  if (warning !== undefined) warnings.push(warning);
   warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
   const hasPerpetuals =
     flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => kindOfName(each) === "contract");

@@ -7,8 +7,6 @@ from typing import Any, NamedTuple
 from .pipe import camel
 from .state import check_json
 
-_PARTS = {"prompt", "answer", "otherwise"}
-
 
 class Advice(NamedTuple):
     """`answer` is always within the adviser's bounds. If it is `otherwise`, `error` says why."""
@@ -21,12 +19,11 @@ class Advice(NamedTuple):
 
 
 def advisers_of(kind: type) -> dict[str, Any] | None:
-    """Any other value under the name `advisers` is the strategy's own."""
     declared = getattr(kind, "advisers", None)
+    if declared is None:
+        return None
     if not isinstance(declared, dict):
-        return None
-    if not any(isinstance(each, dict) and len(_PARTS & each.keys()) >= 2 for each in declared.values()):
-        return None
+        raise TypeError(f"advisers: expected a dict of advisers by name, found {declared!r:.100}")
     check_json(declared, "advisers")
     return declared
 

@@ -16,7 +16,7 @@ class DeskWithFields(dict[str, Any], Desk):
 
 
 def declared_desk(kind: type, of_file: object) -> dict[str, object]:
-    """What the engine is told. It judges whether the fields are meant for it, and refuses what JSON cannot hold."""
+    """What the engine is told. It refuses what JSON cannot hold."""
     found = [each for each in (getattr(kind, "desk", None), of_file) if isinstance(each, dict)]
     if not found:
         return {}
@@ -24,5 +24,5 @@ def declared_desk(kind: type, of_file: object) -> dict[str, object]:
         raise TypeError(f"desk: expected it in the class {kind.__name__} or at the top of the file, found both")
     try:
         return {"desk": json.loads(json.dumps(found[0], default=repr), parse_constant=str)}
-    except (TypeError, ValueError):
-        return {}  # With keys that are no names, or with itself in it, it is the strategy's own.
+    except (TypeError, ValueError) as error:
+        raise TypeError(f"desk: expected plain data: {error}") from None

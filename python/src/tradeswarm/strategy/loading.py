@@ -61,8 +61,7 @@ def load_file(path: Path) -> tuple[type[Strategy], ModuleType]:
 
 
 def settings_of(kind: type[Strategy]) -> dict[str, object]:
-    """Any other value under the name `books` is the strategy's own."""
-    return fields(**vars(kind.bars), books=vars(kind.books) if isinstance(kind.books, Books) else None)
+    return fields(**vars(kind.bars), books=None if kind.books is None else vars(kind.books))
 
 
 def handlers_of(kind: type[Strategy]) -> list[str]:
@@ -93,16 +92,16 @@ def _bases(value: object) -> tuple[type, ...]:
 def _check_class(kind: type[Strategy]) -> None:
     if not isinstance(kind.bars, Bars):
         raise TypeError(f'bars: expected settings such as Bars(interval="1h"), found {kind.bars!r}')
-    if "on_book" in handlers_of(kind) and not isinstance(kind.books, Books):
-        raise TypeError(f"on_book needs order books: expected {_BOOKS_EXAMPLE} in the class, found {kind.books!r}")
+    if not isinstance(kind.books, Books | None):
+        raise TypeError(f"books: expected settings such as {_BOOKS_EXAMPLE}, found {kind.books!r:.100}")
+    if "on_book" in handlers_of(kind) and kind.books is None:
+        raise TypeError(f"on_book needs order books: expected {_BOOKS_EXAMPLE} in the class, found None")
     has_advisers = advisers_of(kind) is not None
     if has_advisers and "on_answer" not in handlers_of(kind):
         raise TypeError("advisers need the handler on_answer")
     if "on_answer" in handlers_of(kind) and not has_advisers:
         raise TypeError('on_answer needs advisers = {"risk": {"prompt": ..., "answer": ..., "otherwise": ...}}')
-    # A strategy may have had a method such as `onBook` or `onTimer` before there was such a handler.
-    squeezed = {name.replace("_", "") for name in _HANDLERS if name != "on_book" or isinstance(kind.books, Books)}
-    squeezed -= {name.replace("_", "") for name in ("on_answer", *BETWEEN_BARS)}
+    squeezed = {name.replace("_", "") for name in _HANDLERS}
     for name, member in inspect.getmembers(kind, callable):
         if name in _FEED_HANDLERS:
             raise TypeError(f"there is no handler {name}: add {_BOOKS_EXAMPLE}, and read self.book(market) in on_book")

@@ -20,7 +20,7 @@ export async function unreadExportWarnings({ agents }: Scenario, file: string): 
 async function statesDesk(path: string): Promise<boolean> {
   const create = await loadIfItHas(path, STATES_DESK);
   try {
-    return create !== undefined && deskExportOf(create).stated !== undefined;
+    return create !== undefined && deskExportOf(create) !== undefined;
   } catch (error) {
     // Wrong fields are not read either. A file that cannot be loaded is reported by the run.
     return error instanceof UserError && error.problems.length > 0;
