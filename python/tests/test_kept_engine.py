@@ -115,7 +115,6 @@ def test_failures_rules_and_checks_leave_nothing_behind(capsys: pytest.CaptureFi
         backtest(in_cell(BUYS.format("os._exit(3)"), os=os), CANDLES, timeout="10m")
     with pytest.raises(EngineError, match="timeout"):
         backtest(in_cell(HANGS), CANDLES, timeout="200ms")
-    backtest(talker, CANDLES, rules="0.2.0", **QUICK)
     sweep(
         in_cell(f"\n def __init__(self, qty): self.qty = qty{BUYS.format('self.qty')}"), CANDLES, vary={"qty": [1, 2]}
     )

@@ -162,7 +162,7 @@ const READER =
   'import { readFileSync } from "node:fs"; const read = (name) => readFileSync(new URL(name, import.meta.url), "utf8");';
 const TESTED = (severity: string): string[] => [
   "--look-ahead-test",
-  JSON.stringify({ severity, sentence: "By cut frames.", columns: ["mood"] }),
+  JSON.stringify({ severity, sentence: "By its variables." }),
 ];
 
 test.each<[string, string, string[]?]>([
@@ -188,8 +188,8 @@ test.each<[string, string, string[]?]>([
     strategyOn("bar.close", { top: 'import { execSync } from "node:child_process";' }),
   ],
   ["not checked: .*how you computed mood", ON_COLUMN],
-  ["passed: No order.*By cut frames", ON_COLUMN, TESTED("passed")],
-  ["critical: By cut frames", ON_COLUMN, [...TESTED("critical"), "--no-check"]],
+  ["passed: No order.*By its variables", strategyOn("bar.close", {}), TESTED("passed")],
+  ["critical: By its variables", ON_COLUMN, [...TESTED("critical"), "--no-check"]],
 ])("look-ahead is %s", async (expected, code, more = []) => {
   const { strategy, data, extraData, runs } = project({
     "a.ts": code,

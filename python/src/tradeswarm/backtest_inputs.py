@@ -7,7 +7,6 @@ import linecache
 import marshal
 import os
 import pickle
-import re
 import sys
 from collections.abc import Sized
 from dataclasses import replace
@@ -67,16 +66,6 @@ def strategy_path(strategy: StrategySource, folder: Path, *, has_models: bool = 
     if has_models and (models := _stored_models(strategy, folder)):
         loader += f"from tradeswarm import Model\nstrategy.models = {models!r}\n"
     return store(folder, f"{strategy.__name__}.py", loader.encode())
-
-
-def model_paths(strategy: StrategySource) -> list[Path]:
-    """The files of a class's models, or those that a strategy's file names and that may be models."""
-    if isinstance(strategy, type):
-        return [_home_of(strategy) / model.file for model in models_of(strategy).values() if model.file is not None]
-    file = Path(strategy)
-    code = file.read_text("utf-8", "replace") if file.is_file() else ""
-    code = re.sub(r"(?m)^\s*(?:#|//).*", "", code)
-    return [file.parent / name for name in re.findall(r"""["']([^"'\n]{1,200}\.(?:json|onnx))["']""", code)]
 
 
 def _home_of(strategy: type[Strategy]) -> Path:

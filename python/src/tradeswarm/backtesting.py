@@ -2,7 +2,6 @@
 
 import json
 import os
-import tempfile
 import uuid
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
@@ -12,9 +11,10 @@ from typing import Any
 import pandas as pd
 
 from .advice import with_model_flags
-from .backtest_inputs import StrategySource, model_paths, strategy_path
+from .backtest_inputs import StrategySource, strategy_path
 from .command import Duration, run_command
 from .frames import Data, Table, with_files
+from .look_ahead.variables import Outcome, check_variables
 from .results import (
     BacktestResult,
     Respell,
@@ -24,10 +24,6 @@ from .results import (
     sweep_result,
     training_result,
 )
-from .series.columns import SeriesFunction
-from .series.learned import check_columns, record_columns
-from .series.look_ahead import Outcome, check_variables
-from .series.supply import supply_series
 from .spelling import with_python_names, with_python_options
 from .storage import inputs_folder
 from .strategy.pipe import plain
@@ -42,7 +38,6 @@ def backtest(
     *,
     parameters: Mapping[str, object] | None = None,
     weights: Mapping[str, float] | None = None,
-    series: SeriesFunction | None = None,
     start: str | date | None = None,
     end: str | date | None = None,
     runs: str | os.PathLike[str] = "runs",
@@ -61,9 +56,6 @@ def backtest(
         parameters: the arguments of the strategy's `__init__`. In a swarm, each has its member's name before it,
             as in `{"Dip.oversold": 30}`.
         weights: each member's share of the cash, relative to the others. It is 1 by default.
-        series: a function from one symbol's candles to new columns, which the strategy reads with
-            `self.indicators.column(name)`. It is tested for look-ahead on cut frames, and called again for each
-            history of `luck`.
         start: the first day or time. Earlier rows warm the strategy up.
         end: the end of the period, which is not included.
         runs: the folder of the recorded runs. Frames and classes are stored there too, so that a run can be replayed.
@@ -75,7 +67,7 @@ def backtest(
     Raises:
         EngineError: the engine has refused the input, or the strategy has failed. It holds the strategy's traceback.
     """
-    own = {"data": data, "series": series, "from": start, "to": end, "runs": Path(runs).absolute()}
+    own = {"data": data, "from": start, "to": end, "runs": Path(runs).absolute()}
     settings = _settings(parameters or {}, options.pop("set", None))
     summary = _run("backtest", strategy, {"weight": weights, **own, **options, "set": settings}, runs)
     return backtest_result(summary, _spelling_for(strategy))
@@ -89,7 +81,6 @@ def sweep(
     parameters: Mapping[str, object] | None = None,
     weights: Mapping[str, float] | None = None,
     walk_forward: tuple[int, int] | str | None = None,
-    series: SeriesFunction | None = None,
     start: str | date | None = None,
     end: str | date | None = None,
     runs: str | os.PathLike[str] = "runs",
@@ -119,7 +110,6 @@ def sweep(
             axes[name] = ",".join(json.dumps(value).replace(",", r"\u002c") for value in values)
     own = {
         "data": data,
-        "series": series,
         "from": start,
         "to": end,
         "runs": Path(runs).absolute(),
@@ -139,7 +129,6 @@ def train(
     *,
     ahead: Duration,
     out: str | os.PathLike[str] | None = None,
-    series: SeriesFunction | None = None,
     start: str | date | None = None,
     end: str | date | None = None,
     runs: str | os.PathLike[str] = "runs",
@@ -149,13 +138,14 @@ def train(
 
     Args:
         strategy: a class or a file with `features`, or None for features that suit the data.
+        data: a further column of a frame, such as one that pandas has computed, can be a feature.
         ahead: how far to forecast, such as "4h".
         out: the model's file. By default it gets a new name in `runs/models/`.
         options: any other option of the command `train`, such as `model="ridge"` or `hold_out=0.2`.
     """
     if out is None:
         out = Path(runs, "models", f"model-{uuid.uuid4().hex[:8]}.{'onnx' if options.get('onnx') else 'json'}")
-    own = {"data": data, "series": series, "from": start, "to": end, "ahead": ahead, "out": out}
+    own = {"data": data, "from": start, "to": end, "ahead": ahead, "out": out}
     return training_result(_run("train", strategy, {**own, **options}, runs), _spelling_for(strategy))
 
 
@@ -183,54 +173,34 @@ def _run(
     runs: str | os.PathLike[str],
 ) -> Any:
     folder = inputs_folder(runs)
-    series = options.pop("series")
     stored = with_files(with_model_flags(options), folder)
     is_training = command == "train"
     tests: list[str] = []
     if isinstance(strategy, pd.Series | pd.DataFrame):
-        if command != "backtest" or series is not None:
-            refuser = "series=" if command == "backtest" else command
-            raise TypeError(f"strategy: {refuser} needs a class or a file, such as a TableStrategy, and not weights")
+        if command != "backtest":
+            raise TypeError(f"strategy: {command} needs a class or a file, such as a TableStrategy, and not weights")
         from .given_weights import NOT_CHECKED, class_of_weights
 
         strategy = class_of_weights(strategy, stored, options["data"])
-        tests.append(_test_text(NOT_CHECKED, coversVariables=True))
+        tests.append(_test_text(NOT_CHECKED))
     strategies = [] if strategy is None else _listed(strategy)
     if is_training and len(strategies) > 1:
         raise TypeError("strategy: expected one class or file, since a model learns from one strategy's features")
     # A model that is being trained need not exist yet.
     files = [str(strategy_path(each, folder, has_models=not is_training)) for each in strategies]
-    supply = None if series is None else supply_series(series, stored, options["data"], folder)
-
-    if supply is not None:
-        stored.update(supply.options)
-        first, *others = supply.outcomes
-        tests += [_test_text(first, columns=supply.columns), *map(_test_text, others)]
-        if not is_training:
-            check_columns([path for each in strategies for path in model_paths(each)], series, supply.sample)
     if not is_training:
         classes = [each for each in strategies if isinstance(each, type)]
-        tests += [_test_text(check_variables(each), coversVariables=True) for each in classes]
+        tests += [_test_text(check_variables(each)) for each in classes]
     if command != "backtest":
-        # These commands make no reruns, so `check` was for the function alone.
+        # These commands make no reruns, so there is nothing for `check` to choose.
         stored.pop("check", None)
 
-    words = [command, *files]
-    flags = {**stored, "look_ahead_test": tests, "no_notes": True}
-    if supply is not None and stored.get("luck") is not None:
-        with tempfile.TemporaryDirectory() as scratch:
-            history = Path(scratch, "history")
-            return run_command(words, {**flags, "series_file": history}, lambda: supply.copies.answer(history))
-    summary = run_command(words, flags)
-    if supply is not None and is_training:
-        learned = [name for name in supply.columns if name in summary["ownColumns"]]
-        record_columns(Path(options["out"]), series, supply.sample, learned)
-    return summary
+    return run_command([command, *files], {**stored, "look_ahead_test": tests, "no_notes": True})
 
 
-def _test_text(outcome: Outcome, **subject: object) -> str:
+def _test_text(outcome: Outcome) -> str:
     """What the engine adds to its own finding on look-ahead."""
-    return json.dumps({"severity": outcome.severity, "sentence": outcome.sentence, **subject})
+    return json.dumps({"severity": outcome.severity, "sentence": outcome.sentence})
 
 
 def _settings(parameters: Mapping[str, object], written: object) -> list[object]:

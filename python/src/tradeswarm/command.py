@@ -4,13 +4,13 @@ import json
 import re
 import sys
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from decimal import Decimal
 from typing import Any
 
 from .engine import EngineError
-from .kept_engine import KeptEngine, borrowed_engine
+from .kept_engine import borrowed_engine
 from .spelling import with_python_options
 
 Duration = str | timedelta
@@ -33,14 +33,13 @@ _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 _PROGRESS = re.compile(r"  [ \d]{3} %  ")
 _NOTICES = ("warning: ", "note: ")
 _ERROR_LINES_MAX = 200
-_QUESTION = "tradeswarm asks for series\n"
 
 
-def run_command(words: Sequence[str], options: Mapping[str, object], answer: Callable[[], str] | None = None) -> Any:
-    """Return what the command prints as JSON. `answer` gives a line for each of its questions."""
+def run_command(words: Sequence[str], options: Mapping[str, object]) -> Any:
+    """Return what the command prints as JSON."""
     flags = [flag for name, value in options.items() for flag in _flags(name.replace("_", "-"), value)]
     with borrowed_engine([*words, "--json", *flags]) as engine:
-        last_words = _pass_on(_messages(engine, answer))
+        last_words = _pass_on(engine.lines())
         code, output = engine.code, engine.output
     if code != 0:
         message = with_python_options(last_words.removeprefix("error: ").strip())
@@ -65,16 +64,6 @@ def option_values(value: object) -> list[str]:
 def duration_text(duration: timedelta) -> str:
     ms = round(duration.total_seconds() * 1000)
     return next(f"{ms // size}{unit}" for unit, size in _UNITS_MS.items() if ms % size == 0)
-
-
-def _messages(engine: KeptEngine, answer: Callable[[], str] | None) -> Iterator[str]:
-    """The lines of the engine's stderr, without its questions. A question may follow a strategy's unfinished line."""
-    for line in engine.lines():
-        if answer is None or not line.endswith(_QUESTION):
-            yield line
-            continue
-        yield line.removesuffix(_QUESTION)
-        engine.send({"input": answer()})
 
 
 def _pass_on(lines: Iterable[str]) -> str:

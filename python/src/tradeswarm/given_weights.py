@@ -7,9 +7,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .candle_times import CandleTimes, read_candle_times
 from .frames import AT_VENUE, Table, tables_in
-from .series.candles import Candles, read_candles
-from .series.look_ahead import Outcome
+from .look_ahead.variables import Outcome
 from .tables.strategy import TableStrategy
 
 NOT_CHECKED = Outcome(
@@ -34,7 +34,7 @@ def class_of_weights(weights: Table, options: Mapping[str, Any], data: object) -
     if isinstance(weights, pd.DataFrame) and {"open", "close"} <= {str(name).lower() for name in weights.columns}:
         raise ValueError("weights: found the columns of candles: the weights come first, and then the candles")
     # Weights after the end of the period are as fine as candles are.
-    markets = read_candles({**options, "to": None, "extra_data": None, "extra_delay": None}, data)
+    markets = read_candle_times(options)
     frame = _by_symbol(_wide(weights), [market.symbol for market in markets])
     given = _as_times(frame.index)
     times = _openings_of_days(given, markets)
@@ -105,13 +105,13 @@ def _as_times(index: "pd.Index[Any]") -> pd.DatetimeIndex:
     return pd.DatetimeIndex(index)
 
 
-def _openings_of_days(times: pd.DatetimeIndex, markets: Sequence[Candles]) -> pd.DatetimeIndex | None:
+def _openings_of_days(times: pd.DatetimeIndex, markets: Sequence[CandleTimes]) -> pd.DatetimeIndex | None:
     """Midnights are dates if the candles are daily, and a market's day opens in its own zone. None for other times."""
     if not (times == times.normalize()).all():
         return None
     openings = []
     for market in markets:
-        opening = pd.DatetimeIndex(pd.to_datetime(market.times["timestamp"], utc=True))
+        opening = market.openings
         if len(opening) < 2 or (opening[1:] - opening[:-1]).min() < pd.Timedelta(hours=23):
             return None
         local = opening.tz_convert(market.time_zone).tz_localize(None)
@@ -141,9 +141,9 @@ def _times_in_utc(times: pd.DatetimeIndex, time_zone: str | None, data: object) 
         raise ValueError(f"weights: their times cannot be read as those of {time_zone}: {error}") from None
 
 
-def _check_ends(times: pd.DatetimeIndex, markets: Sequence[Candles]) -> None:
+def _check_ends(times: pd.DatetimeIndex, markets: Sequence[CandleTimes]) -> None:
     """The class drops the rows beyond its frame, since that may be a cut one. So the ends are checked here."""
-    ends = pd.to_datetime([each.times["timestamp"].iloc[at] for each in markets for at in (0, -1)], utc=True)
+    ends = pd.to_datetime([each.openings[at] for each in markets for at in (0, -1)], utc=True)
     outside = times[(times < ends.min()) | (times > ends.max())]
     if len(outside) > 0:
         span = f"the first opens at {ends.min()}, and the last at {ends.max()}"

@@ -116,12 +116,10 @@ export function withOutsideTests(findings: readonly Finding[], tests: readonly O
 /** A sentence on each kind of thing that the reruns could not see. */
 function gapsOf({ record, unseen, hasAnswers, outsideTests = [] }: CheckSubject, cutter: FileCutter): string[] {
   const hidden = [...cutter.uncut, ...(unseen?.sources ?? [])];
-  if (unseen?.hasVariables === true && !outsideTests.some(({ coversVariables }) => coversVariables))
-    hidden.push("the notebook's variables");
+  if (unseen?.hasVariables === true && outsideTests.length === 0) hidden.push("the notebook's variables");
   if (unseen?.readsFiles === true && !cutter.hasSeenReading) hidden.push("the files that the strategy reads");
   if (hasAnswers === true) hidden.push("the answers of services");
-  const tested = new Set(outsideTests.flatMap(({ columns }) => columns));
-  const untested = (record.ownColumns ?? []).filter((name) => !tested.has(name));
+  const untested = record.ownColumns ?? [];
 
   const gaps: string[] = [];
   if (hidden.length > 0)

@@ -6,13 +6,9 @@ import { mismatches } from "../../core/expectation.ts";
 const outsideTest = z.strictObject({
   severity: z.enum(["critical", "warning", "not checked", "passed"]),
   sentence: z.string().max(2_000),
-  /** The columns whose making it has tested. */
-  columns: z.array(z.string()).default([]),
-  /** Whether it has looked at the variables that a notebook's class brings along. */
-  coversVariables: z.boolean().default(false),
 });
 
-/** A test for look-ahead that the caller has made where the engine cannot look, as the Python package does. */
+/** What the Python package has found in the variables of a notebook's class, where the engine cannot look. */
 export type OutsideTest = z.output<typeof outsideTest>;
 
 /** Reads the JSON of `--look-ahead-test`. @throws {UserError} */
@@ -21,9 +17,7 @@ export function parseOutsideTest(text: string): OutsideTest {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new UserError(
-      '--look-ahead-test: expected JSON such as {"severity":"passed","sentence":"…","columns":["rsi"]}',
-    );
+    throw new UserError('--look-ahead-test: expected JSON such as {"severity":"passed","sentence":"…"}');
   }
   const { data } = outsideTest.safeParse(value);
   if (data === undefined) throw new UserError(mismatches(outsideTest, value, "--look-ahead-test"));

@@ -49,10 +49,9 @@ export function checksOf(subject: CheckSubject): Check[] {
 
 /** Puts the checks of tables in place of a check's reruns. A swarm that also has members with handlers gets both. */
 function tableJudge(subject: CheckSubject): (name: keyof TableVerdict, byReruns: Judge) => Judge {
-  const { tables = [], record, isThorough, outsideTests } = subject;
+  const { tables = [], record, isThorough } = subject;
   const isAllTables = tables.length === (record.members?.length ?? 1);
-  const check = (): TableVerdict =>
-    checkTables(tables, { isThorough, outsideTests, isNamed: record.members !== undefined });
+  const check = (): TableVerdict => checkTables(tables, { isThorough, isNamed: record.members !== undefined });
   let verdict: TableVerdict | undefined;
   return (name, byReruns) => async () => {
     if (tables.length === 0) return byReruns(subject);

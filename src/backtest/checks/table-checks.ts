@@ -3,7 +3,6 @@ import { assert } from "../../core/assert.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { ComputedTables } from "../host/backtest-tables.ts";
 import { makingText } from "../inputs/extra-data.ts";
-import type { OutsideTest } from "./outside-tests.ts";
 
 /** The worst first. */
 const SEVERITIES = ["critical", "warning", "not checked", "note", "passed"] as const;
@@ -16,7 +15,6 @@ interface TableCheckOptions {
   readonly isThorough?: boolean | undefined;
   /** Whether the sentences name the table, as they must in a swarm. */
   readonly isNamed?: boolean | undefined;
-  readonly outsideTests?: readonly OutsideTest[] | undefined;
 }
 
 /** @param all the tables of a run that has ended, as `onTables` has given them @throws {UserError} */
@@ -38,17 +36,12 @@ export function joinedOutcome(outcomes: readonly Outcome[]): Outcome {
   return { severity: ranked[0].severity, sentence: sentence.trim() };
 }
 
-function verdictOn(
-  tables: ComputedTables,
-  { isThorough = false, isNamed, outsideTests = [] }: TableCheckOptions,
-): TableVerdict {
+function verdictOn(tables: ComputedTables, { isThorough = false, isNamed }: TableCheckOptions): TableVerdict {
   const { remote, name } = tables;
-  const tested = new Set(outsideTests.flatMap(({ columns }) => columns));
-  const job = { ...tables, ownColumns: tables.ownColumns.filter((column) => !tested.has(column)) };
   const source = remote.tables();
   assert(source !== undefined, "the file is still a table");
   try {
-    const { lookAhead, warmUp, usedColumns } = source.check(job, { isThorough });
+    const { lookAhead, warmUp, usedColumns } = source.check(tables, { isThorough });
     const ofColumns =
       usedColumns.length === 0 ? [] : [{ severity: "not checked", sentence: makingText(usedColumns) } as const];
     const named = (outcome: Outcome): Outcome =>

@@ -8,7 +8,6 @@ import type { BacktestOptions } from "../engine/stage.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
 import { sharedSessions } from "../../data/time/market-calendar.ts";
 import { Coins, flippedMoves } from "./coin-flips.ts";
-import { type ComputedColumns, replacingColumns } from "./computed-columns.ts";
 import { movedColumn } from "./day-draw.ts";
 import type { Moves } from "./moves.ts";
 import { fittingTick, pricedBars } from "./priced-bars.ts";
@@ -26,8 +25,6 @@ interface Draw {
   readonly number: number;
   /** Rows that open earlier stay real, for the warm-up. */
   readonly fromMs: number;
-  /** For `flipped`, in place of the real columns of these names. */
-  readonly columns?: ComputedColumns;
 }
 
 /** Says how to make a history, as JSON. A worker makes it from the real candles that it has. */
@@ -67,10 +64,7 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
   if (kind === "flipped") {
     const coins = new Coins(streamFor("coins"), rowMs);
     const flipped = all.map((each) => priced(flippedMoves(each, fromMs, coins)));
-    return historyOf(flipped, {
-      funding,
-      ...(recipe.columns && { moveColumn: replacingColumns(recipe.columns, all) }),
-    });
+    return historyOf(flipped, { funding });
   }
 
   const days = new RedrawnDays(all, { fromMs, rowMs }, streamFor("days"));

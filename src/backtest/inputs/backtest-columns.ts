@@ -40,7 +40,7 @@ export interface ColumnOptions {
   /** The names of the numbers that `openColumn` has. */
   readonly recordedColumns?: readonly string[] | undefined;
   /** Moves a column's values to the days that they have in another history. */
-  readonly moveColumn?: ((column: OwnColumn, symbol: string, name: string) => OwnColumn) | undefined;
+  readonly moveColumn?: ((column: OwnColumn, symbol: string) => OwnColumn) | undefined;
   readonly moveTexts?: ((texts: OwnTexts, symbol: string) => OwnTexts) | undefined;
   /** In a swarm: opens what another member plots. */
   readonly plottedColumn?: ((request: ColumnRequest) => AsOfColumn) | undefined;
@@ -133,7 +133,7 @@ export class BacktestColumns {
     const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#watch);
     this.#opened.set(id, column);
     // A member plots on the other history itself.
-    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol, name) ?? column);
+    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol) ?? column);
   };
 
   /** @throws {UserError} */

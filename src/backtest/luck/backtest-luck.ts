@@ -38,22 +38,17 @@ export async function withLuck<Checked extends CheckedBacktest>(
   const { record } = checked;
   const { seed } = workers.inputs.settings;
   await using lanes = new Lanes(workers);
-  const { series } = workers;
   const real = openInputs(workers.inputs);
   const watch = new ShortCutWatch();
   let done = 0;
-  const runOn = async (recipe: HistoryRecipe, lane: Lane): Promise<LuckOutcome> => {
-    const run = async (history: HistoryRecipe): Promise<LuckOutcome> => {
-      // There is no winner to run again, so the first history is run both ways.
-      const shortCut = watch.askFor("number" in history ? history.number - 1 : 0);
-      const answer = await lane.run({ parameters: {}, seed, history, shortCut });
-      if ("failure" in answer) return answer;
-      watch.onRun(answer);
-      return achievedIn(answer);
-    };
-    const outcome = await (series?.runOn(real, recipe, run) ?? run(recipe));
+  const runOn = async (history: HistoryRecipe, lane: Lane): Promise<LuckOutcome> => {
+    // There is no winner to run again, so the first history is run both ways.
+    const shortCut = watch.askFor("number" in history ? history.number - 1 : 0);
+    const answer = await lane.run({ parameters: {}, seed, history, shortCut });
     workers.onProgress?.(Math.min(++done, histories), histories);
-    return outcome;
+    if ("failure" in answer) return answer;
+    watch.onRun(answer);
+    return achievedIn(answer);
   };
   const trials =
     runs === undefined ? undefined : { log: { runs, data: workers.inputs.sha256 }, repeated: [trialOf(record)] };
@@ -68,7 +63,7 @@ export async function withLuck<Checked extends CheckedBacktest>(
     seed,
     stopsEarly: !allHistories,
     lanes: lanes.all.length,
-    withPremises: (counted) => withPremises(counted, { record, real, series, trials }),
+    withPremises: (counted) => withPremises(counted, { record, real, trials }),
     runAll: (recipes) => inParallel(lanes.all, recipes, runOn),
   };
   const luck = await watch.runSoundly(() => testLuck(test));
@@ -130,7 +125,7 @@ function distributionOf({ real, outcomes, scoreName, failed, asGood, comparesRet
 /** The verdict, and what the test has found out about the data. */
 export function luckFindings(luck: Luck, ownColumns: readonly string[] = []): Finding[] {
   const causes = new Set(luck.doubts?.map(({ cause }) => cause));
-  const kept = causes.has("column") ? [] : ownColumns.filter((name) => luck.recomputed?.includes(name) !== true);
+  const kept = causes.has("column") ? [] : ownColumns;
   const findings = [luckFinding(luck), ...derivedColumnFindings(kept)];
   if (luck.spreads === undefined) return findings;
   const widestFirst = Object.entries(luck.spreads).toSorted((a, b) => b[1] - a[1]);

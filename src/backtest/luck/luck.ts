@@ -59,8 +59,6 @@ export interface Luck {
   readonly doubts?: readonly Doubt[] | undefined;
   /** The estimated spread of each traded symbol whose closes bounce, as a fraction of the price. */
   readonly spreads?: Readonly<Record<string, number>> | undefined;
-  /** The columns that Python's `series=` has computed anew for each history. */
-  readonly recomputed?: readonly string[] | undefined;
 }
 
 export interface LuckTest {

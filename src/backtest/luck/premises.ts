@@ -12,7 +12,6 @@ import type { RealSeries } from "../histories/real-series.ts";
 import type { GivenSettings } from "../settings.ts";
 import { followsPrices } from "./following-columns.ts";
 import type { Doubt, Luck } from "./luck.ts";
-import type { SeriesSupply } from "./series-supply.ts";
 import { estimateSpreads } from "./spread-estimate.ts";
 
 /** Chance exceeds so many standard deviations once in twenty times. */
@@ -22,34 +21,22 @@ export interface Premises {
   /** The real run, or a search's best. */
   readonly record: BacktestRecord;
   readonly real: History & GivenSettings;
-  readonly series?: SeriesSupply | undefined;
   /** The log of the runs folder, and the variants that were repeated on each copy. */
   readonly trials?: { readonly log: TrialLog; readonly repeated: readonly Trial[] } | undefined;
 }
 
 /** Turns a verdict into "cannot tell" where a premise fails. "No profit" stays, since it does not rest on the copies. */
-export function withPremises(luck: Luck, { record, real, series, trials }: Premises): Luck {
+export function withPremises(luck: Luck, { record, real, trials }: Premises): Luck {
   if (luck.histories === 0) return luck;
   const all = realSeriesOf(real);
   const tradedSymbols = new Set(record.fills.map(({ instrument }) => instrument));
   const traded = all.filter(({ terms }) => tradedSymbols.has(terms.bars.symbol));
   const spreads = estimateSpreads(traded, record.startMs);
-  const read = record.readColumns ?? [];
-  const recomputed = read.filter((name) => series?.recomputed.has(name) === true);
-  const inputs = recomputed.length > 0 ? (series?.inputs ?? []) : [];
-  const kept = [...new Set([...read, ...inputs])].filter((name) => !recomputed.includes(name));
-  const described: Luck = {
-    ...luck,
-    ...(spreads.size > 0 && { spreads: Object.fromEntries(spreads) }),
-    ...(recomputed.length > 0 && {
-      recomputed,
-      method: `${luck.method} The function of series= computes ${namesText(recomputed)} anew for each history.`,
-    }),
-  };
+  const described: Luck = { ...luck, ...(spreads.size > 0 && { spreads: Object.fromEntries(spreads) }) };
   if (luck.verdict === "no profit") return described;
 
   const doubts = [
-    columnDoubt(kept, all),
+    columnDoubt([...new Set(record.readColumns)], all),
     spreadDoubt(record, spreads),
     incomeDoubt(record, luck),
     trials && variantsDoubt(record, trials.log, trials.repeated),

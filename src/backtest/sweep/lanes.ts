@@ -1,5 +1,4 @@
 import { keepTables } from "../../runs/python/kept-tables.ts";
-import type { SeriesSupply } from "../luck/series-supply.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
 import type { AskModel } from "../model-calls/answers.ts";
@@ -17,8 +16,6 @@ export interface Workers {
   readonly workers: number;
   /** Replaces the threads, and gets `workers` tasks at a time. */
   readonly remote?: Lane | undefined;
-  /** For the luck test of a run with Python's `series=`. */
-  readonly series?: SeriesSupply | undefined;
   readonly askModel?: AskModel | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;

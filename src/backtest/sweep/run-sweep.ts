@@ -135,9 +135,6 @@ function luckOf(sweep: Sweep, histories: number, { lanes, watch }: Crew): Promis
     if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
     return achievedBy(runner.ranked[0], await walkForwardOf(plan, runner, () => otherHistory(real, history)));
   };
-  const { series } = plan;
-  const runOn = (recipe: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> =>
-    series?.runOn(real, recipe, (history) => searchOn(history, own)) ?? searchOn(recipe, own);
   // A thread that stays with one history makes it, and its indicators, only once.
   const teamsFor = (count: number): Lane[][] => [...Map.groupBy(lanes, (_, at) => at % count).values()];
   const log = { runs: plan.runs, data: plan.inputs.sha256 };
@@ -153,8 +150,8 @@ function luckOf(sweep: Sweep, histories: number, { lanes, watch }: Crew): Promis
     seed: plan.inputs.settings.seed,
     stopsEarly: plan.allHistories !== true,
     lanes: lanes.length / sweep.runs,
-    withPremises: (counted) => withPremises(counted, { record: best, real, series, trials: { log, repeated } }),
-    runAll: (recipes) => inParallel(teamsFor(recipes.length), recipes, runOn),
+    withPremises: (counted) => withPremises(counted, { record: best, real, trials: { log, repeated } }),
+    runAll: (recipes) => inParallel(teamsFor(recipes.length), recipes, searchOn),
   });
 }
 

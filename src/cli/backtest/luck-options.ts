@@ -8,14 +8,9 @@ export const CONFIRM_COST = "--confirm-cost";
 /** @param subject what is run again */
 export function addLuckFlags(command: Command, subject: string): Command {
   const text = `rerun ${subject} on this many randomised histories, to see how often luck does as well`;
-  const seriesFile = new Option(
-    "--series-file <file>",
-    "internal: where the Python package expects each history of --luck",
-  );
   return command
     .addOption(sharedOption("luck", text).argParser(historyCount))
     .option("--all-histories", "run every history of --luck, also once the rest cannot change the verdict")
-    .addOption(seriesFile.hideHelp())
     .addOption(confirmCostOption());
 }
 

@@ -12,7 +12,6 @@ export interface WorkerFlags {
   readonly workers?: number | undefined;
   readonly queueUrl?: string | undefined;
   readonly cache?: boolean | undefined;
-  readonly seriesFile?: string | undefined;
   readonly quiet?: boolean | undefined;
 }
 
@@ -42,12 +41,7 @@ export async function withWorkers<Result>(
             (await import("../../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),
             { ...flags, bar, signal },
           );
-    using python =
-      flags.seriesFile === undefined
-        ? undefined
-        : (await import("./python-series.ts")).openPythonSeries(flags.seriesFile, signal);
     return await work({
-      series: python?.supply,
       inputs: sweepInputsOf(sources.agent, inputs, settings),
       askModel: inputs.askModel,
       remote: fleet && {

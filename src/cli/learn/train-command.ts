@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { namesText } from "../../core/names-text.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
-import { collectSamples, type SampleTable } from "../../lab/train/collect-samples.ts";
+import { collectSamples } from "../../lab/train/collect-samples.ts";
 import { trainModel } from "../../lab/train/train-model.ts";
 import { type Declarations, loadDeclarations, loadTrainingData } from "../../lab/train/training-inputs.ts";
 import { trainingPage } from "../../lab/train/training-page.ts";
@@ -21,14 +21,13 @@ import { requestOfFlags, type BacktestFlags } from "../backtest/backtest-options
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { OWN_DATA, ownNotes, uncheckedColumns } from "../../backtest/inputs/extra-data.ts";
-import { withOutsideTests } from "../../backtest/checks/look-ahead.ts";
-import { outsideTestsOf, type PythonFlags } from "../backtest/python-flags.ts";
+import type { PythonFlags } from "../backtest/python-flags.ts";
 import { madeUpOf } from "../../data/samples/made-up.ts";
 
 /** Features that are functions are tried for so many of the symbols. */
 const TRIAL_SYMBOLS = 3;
 
-export interface TrainOptions extends Omit<BacktestFlags, "rate" | "set" | "limit">, PythonFlags {
+export interface TrainOptions extends Omit<BacktestFlags, "rate" | "set" | "limit">, Pick<PythonFlags, "notes"> {
   readonly ahead: number;
   readonly out?: string;
   readonly model: LinearKind;
@@ -72,12 +71,7 @@ export async function trainCommand(
   if (rows.samples.length > 200_000) terminal.log(`Training on ${rows.samples.length} rows.`);
   const { sha256: dataSha256 } = data;
   const fees = 2 * (settings.fee + settings.slippage);
-  const {
-    report: judged,
-    split,
-    card,
-    file,
-  } = trainModel(rows, {
+  const { report, split, card, file } = trainModel(rows, {
     kind,
     penalty,
     rate,
@@ -97,13 +91,10 @@ export async function trainCommand(
   const madeUp = madeUpOf(data);
   if (options.notes !== false) for (const note of ownNotes(rows.findings)) terminal.log(note);
   const ofData = [...new Set([...data.dataFindings, ...(rows.findings ?? [])])];
-  const ofLookAhead = await lookAheadFindings(rows, options);
-  const looksAhead = ofLookAhead.some(({ severity }) => severity === "critical");
-  const report = looksAhead ? { ...judged, verdict: "looks ahead" as const } : judged;
   const findings = [
     ...ofData.filter(({ check, severity }) => severity !== "note" || (check === OWN_DATA && options.notes === false)),
-    ...ofLookAhead,
-    ...(looksAhead || (rows.ownColumns ?? []).length === 0 ? [] : leakFindings(report)),
+    ...uncheckedColumns(rows.ownColumns),
+    ...((rows.ownColumns ?? []).length === 0 ? [] : leakFindings(report)),
     ...trainingFindings(report),
     ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name)),
   ];
@@ -140,7 +131,6 @@ export async function trainCommand(
       madeUp,
       ...report,
       findings,
-      ownColumns: rows.ownColumns,
       unseenFrom,
       dataSha256,
       modelSha256,
@@ -153,12 +143,6 @@ export async function trainCommand(
 function uncheckedFinding(name: string): Finding {
   const sentence = `A later change to ${name} will go unnoticed: on made-up bars it fails, stays constant, or differs from run to run.`;
   return { check: "features", severity: "warning", sentence };
-}
-
-async function lookAheadFindings({ ownColumns = [] }: SampleTable, flags: PythonFlags): Promise<readonly Finding[]> {
-  const tests = (await outsideTestsOf(flags)) ?? [];
-  const untested = ownColumns.filter((name) => !tests.some(({ columns }) => columns.includes(name)));
-  return withOutsideTests(uncheckedColumns(untested), tests);
 }
 
 /** An agent's loader tells the kinds of model apart by their names. */

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { usedAs } from "../shell/path-use.ts";
 import { addBacktestFlags } from "../backtest/backtest-options.ts";
-import { addPythonFlags } from "../backtest/python-flags.ts";
+import { addNotesFlag } from "../backtest/python-flags.ts";
 import type { TrainOptions } from "./train-command.ts";
 import { sharedOption } from "../shell/shared-options.ts";
 import { rate, fixedInterval } from "../shell/option-values.ts";
@@ -62,7 +62,7 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
     );
   for (const option of addBacktestFlags(new Command()).options)
     if (SHARED.has(option.attributeName())) command.addOption(option);
-  addPythonFlags(command).action(async (strategy: string | undefined, options: TrainOptions) => {
+  addNotesFlag(command).action(async (strategy: string | undefined, options: TrainOptions) => {
     exitWith(await (await import("./train-command.ts")).trainCommand(strategy, options, command.parent?.args ?? []));
   });
 }

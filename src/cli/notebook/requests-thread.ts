@@ -3,14 +3,12 @@ import { Socket } from "node:net";
 import { parentPort } from "node:worker_threads";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 
+/** A line of stdin. */
 export interface Command {
   readonly args: readonly string[];
   /** Python's working directory. */
   readonly folder: string;
 }
-
-/** A line of stdin: the next command, or a line for the one that is running. */
-export type Request = Command | { readonly input: string };
 
 /** An idle engine ends by itself within this time. */
 const GRACE_MS = 500;

@@ -11,7 +11,7 @@ import { setWatchdog } from "../../runs/watchdog/watched-call.ts";
 import { runCommandLine } from "../main.ts";
 import { prepareProcess } from "../shell/prepare-process.ts";
 import { Leftovers } from "./leftovers.ts";
-import type { Command, Request } from "./requests-thread.ts";
+import type { Command } from "./requests-thread.ts";
 
 /** Begins a line of stderr that is meant for Python, and not for its user. */
 const MARK = "\0tradeswarm\0";
@@ -25,16 +25,10 @@ export async function serveNotebook(): Promise<void> {
     env: { NODE_COMPILE_CACHE: sharedCompileCache() },
   });
   const leftovers = new Leftovers();
-  let input = new PassThrough();
-  requests.on("message", (request: Request | null) => {
-    if (request !== null && "input" in request) input.write(`${request.input}\n`);
-  });
-  for await (const [request] of on(requests, "message") as AsyncIterable<[Request | null]>) {
+  for await (const [request] of on(requests, "message") as AsyncIterable<[Command | null]>) {
     if (request === null) return;
-    if ("input" in request) continue;
     await tell({ hasBegun: true });
-    input = new PassThrough();
-    const ending = await run(request, input);
+    const ending = await run(request);
     const isLast = await leftovers.exist();
     await tell({ ...ending, isLast });
     if (isLast) return;
@@ -43,7 +37,7 @@ export async function serveNotebook(): Promise<void> {
   }
 }
 
-async function run({ args, folder }: Command, input: PassThrough): Promise<{ code: number; output: string }> {
+async function run({ args, folder }: Command): Promise<{ code: number; output: string }> {
   const chunks: Buffer[] = [];
   const output = new Writable({
     write: (chunk: Buffer, _encoding, done): void => {
@@ -51,7 +45,8 @@ async function run({ args, folder }: Command, input: PassThrough): Promise<{ cod
       done();
     },
   });
-  Object.defineProperty(process, "stdin", { value: input, configurable: true });
+  // The real stdin carries Python's requests, which no command may read.
+  Object.defineProperty(process, "stdin", { value: new PassThrough(), configurable: true });
   Object.defineProperty(process, "stdout", { value: output, configurable: true });
   process.chdir(folder);
   JOB_COUNTS.fill(0);

@@ -14,7 +14,7 @@ const GROUPS = 10;
 export type Estimate = Readonly<Record<"value" | "low" | "high", number>>;
 
 export interface Judgement {
-  readonly verdict: "no skill" | "predicts, does not pay" | "pays after costs" | "looks ahead";
+  readonly verdict: "no skill" | "predicts, does not pay" | "pays after costs";
   /** The AUC of a classifier, or the correlation of a regression. */
   readonly score: Estimate;
   /** Of the rows whose price moved. */

@@ -22,8 +22,6 @@ export function taskText({ model, aheadMs, intervalMs, features }: TrainingRepor
 export function reasonsOf({ verdict, score, scoreName, grossBps, costBps, netBps, trades }: TrainingReport): string[] {
   const scored = `On unseen rows the ${scoreName} is ${estimateText(score, 3)}`;
   const chance = scoreName === "AUC" ? 0.5 : 0;
-  if (verdict === "looks ahead")
-    return [`${scored}, which means nothing, because a feature was computed from later data.`];
   if (verdict === "no skill")
     return [
       `${scored}, ${score.low > chance ? "but a constant forecast has the smaller error" : "which is no better than chance"}.`,

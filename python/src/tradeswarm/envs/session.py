@@ -61,7 +61,7 @@ class Session:
     """Sends a line of JSON and reads one. The process ends when its input is closed, also if Python dies."""
 
     def __init__(self, settings: Mapping[str, Any]) -> None:
-        if callable(settings.get("series")) or _holds_table(settings):
+        if _holds_table(settings):
             settings = _with_stored_tables(settings)
         self._settings = {_PERIOD.get(name, name): value for name, value in in_camel_case(settings).items()}
         self._is_waiting = False
@@ -151,19 +151,10 @@ def in_camel_case(settings: Mapping[str, Any]) -> dict[str, Any]:
 def _with_stored_tables(settings: Mapping[str, Any]) -> dict[str, Any]:
     # pandas is optional.
     from tradeswarm.frames import with_files
-    from tradeswarm.series.supply import supply_series
 
     tables = {name: value for name, value in settings.items() if name != "series" and _holds_table(value)}
     delays = option_values(settings.get("extra_delay")) or None
-    stored = {**settings, **with_files({**tables, "extra_delay": delays}, inputs_folder())}
-    # `series` may also be the names of the columns to observe.
-    if not callable(stored.get("series")):
-        return stored
-    supply = supply_series(stored.pop("series"), stored, settings.get("data"), inputs_folder())
-    for outcome in supply.outcomes:
-        if outcome.severity != "passed":
-            warnings.warn(outcome.sentence, stacklevel=4)
-    return {**stored, **supply.options, "check": None}
+    return {**settings, **with_files({**tables, "extra_delay": delays}, inputs_folder())}
 
 
 def _holds_table(value: Any) -> bool:

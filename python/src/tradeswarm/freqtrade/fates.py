@@ -88,7 +88,7 @@ BOT_METHODS = (
     *("ft_stoploss_adjust", "ft_stoploss_reached", "ft_check_timed_out", "ft_plot_annotations"),
     *("enumerate_parameters", "get_no_optimize_params", "load_params_from_file", "ft_load_hyper_params"),
     "ft_set_special_params_from_file",
-    # Earlier versions had these.
+    # Earlier versions of Freqtrade had these.
     *("should_sell", "stop_loss_reached", "get_signal", "advise_buy", "advise_sell"),
 )
 """The bot's own workings. A file that overrides or calls one is refused."""

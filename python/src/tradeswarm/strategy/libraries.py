@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
-_SHARED = ("numpy.", "pandas.", "scipy.", "talib.", "cloudpickle.", "tradeswarm.tables.", "tradeswarm.series.")
+_SHARED = ("numpy.", "pandas.", "scipy.", "talib.", "cloudpickle.", "tradeswarm.tables.", "tradeswarm.look_ahead.")
 """These and their submodules are known to outlast a fork. Others, such as torch, may not."""
 
 

@@ -120,7 +120,7 @@ def _feature(name: str, feature: object) -> dict[str, object]:
     if not isinstance(feature, Mapping):
         raise TypeError(
             f'features.{name}: expected a dict such as {{"indicator": "rsi"}}, found {type(feature).__name__}; '
-            'pass values that you compute in Python to predict, or supply them with series= and name their "column"'
+            'pass values that you compute in Python to predict, or add them to the data and name their "column"'
         )
     settings = fields(**feature)
     if isinstance(indicator := settings.get("indicator"), str):

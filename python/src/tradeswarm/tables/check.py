@@ -11,9 +11,9 @@ import numpy as np
 import pandas as pd
 from numpy.typing import NDArray
 
-from ..series.columns import Columns, differences, silence
-from ..series.cuts import rows_to_cut_after
-from ..series.outside_data import files_read, variables_with_data
+from ..look_ahead.columns import Columns, differences, silence
+from ..look_ahead.cuts import rows_to_cut_after
+from ..look_ahead.outside_data import files_read, variables_with_data
 from .candles import Candles, Cut, MarketRows, Numbers
 from .decisions import Decisions, decisions_of
 from .table import Table

@@ -1,1 +1,0 @@
-"""Series that a function computes from a frame of candles."""
