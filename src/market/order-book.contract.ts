@@ -28,7 +28,7 @@ import { REPLACE_CHECK_CASES } from "../testing/matching-cases/replace-checks.ts
 import { TRADING_CASES } from "../testing/matching-cases/trading.ts";
 import { REASONS } from "../model/reason.ts";
 import { waitingRecords } from "../testing/stale-words.ts";
-import { bookHash } from "./book-hash.ts";
+import { bookHash } from "../testing/book-hash.ts";
 import type { BookRules, OrderBook } from "./order-book.ts";
 
 const SUBJECTS: readonly (readonly [subject: string, cases: readonly BookCase[]])[] = [

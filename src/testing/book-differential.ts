@@ -1,6 +1,6 @@
 import { assert } from "../core/assert.ts";
 import type { RecordRing } from "../core/record-ring.ts";
-import { bookHash } from "../market/book-hash.ts";
+import { bookHash } from "./book-hash.ts";
 import type { AdmitTriggered, BookRules, OrderBook } from "../market/order-book.ts";
 import { Reason } from "../model/reason.ts";
 import { recordLength } from "../model/record.ts";

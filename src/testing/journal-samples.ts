@@ -1,7 +1,7 @@
 import fc from "fast-check";
 
 import { RECORD_WORDS } from "../model/record.ts";
-import { MemorySource } from "../store/journal/byte-source.ts";
+import { MemorySource } from "./memory-source.ts";
 import { EntryKind, isRecordEntryKind } from "../store/journal/entry-kind.ts";
 import type { JsonEntryKind, RecordEntryKind } from "../store/journal/entry-kind.ts";
 import { JournalReader } from "../store/journal/journal-reader.ts";

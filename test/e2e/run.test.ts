@@ -109,11 +109,13 @@ describe("run", () => {
   test("an agent imports the very modules that run it, whether bundle or sources", async () => {
     place.write(
       "picky.ts",
-      'import { UserError } from "tradeswarm/core"; export default () => { throw new UserError("no"); };',
+      'import { openDataset } from "tradeswarm/store"; export default () => openDataset("picky.yaml");',
     );
     place.write("picky.yaml", scenarioText({ population: FEW, agents: ["{ file: picky.ts, name: a }"] }));
     // An error of another class would come with its stack.
-    expect((await place.start("run", "picky.yaml").ended).stderr).toBe("error: a-1 cannot be made\n  picky.ts: no\n");
+    expect((await place.start("run", "picky.yaml").ended).stderr).toMatch(
+      /^error: a-1 cannot be made\n {2}picky\.ts: picky\.yaml[^\n]*\n$/,
+    );
   });
 
   test("refuses an agent that is none, and writes nothing", async () => {

@@ -140,8 +140,7 @@ export function testTemplate({ name, file }: Names): string {
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { eventsOf } from "tradeswarm/events";
-import { discardingJournal } from "tradeswarm/kernel";
-import { parseScenario, World } from "tradeswarm/world";
+import { discardingJournal, parseScenario, World } from "tradeswarm/world";
 import agent from "./${file}";
 
 const scenario = parseScenario(readFileSync(new URL("${name}.yaml", import.meta.url), "utf8"), "${name}.yaml");

@@ -6,7 +6,7 @@ import { miningNetwork } from "../../testing/mining-network.ts";
 import { COIN_ACCOUNTS, coinLedger, payment } from "../../testing/coins.ts";
 import type { BlockBody } from "../block-body.ts";
 import type { SignedTransaction } from "../transaction.ts";
-import { doubleSpendOdds } from "./attack-odds.ts";
+import { doubleSpendOdds } from "../../testing/proof-of-work/attack-odds.ts";
 import { Chain } from "./chain.ts";
 import { confirmationsOf } from "./confirmations.ts";
 import { DoubleSpender } from "./double-spender.ts";

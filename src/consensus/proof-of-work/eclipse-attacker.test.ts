@@ -4,9 +4,9 @@ import { ALL_POWER, ATTACK_CHAIN } from "../../testing/attack-chain.ts";
 import { COIN_ACCOUNTS, payment } from "../../testing/coins.ts";
 import { miningNetwork } from "../../testing/mining-network.ts";
 import type { SignedTransaction } from "../transaction.ts";
-import { doubleSpendOdds } from "./attack-odds.ts";
+import { doubleSpendOdds } from "../../testing/proof-of-work/attack-odds.ts";
 import { confirmationsOf } from "./confirmations.ts";
-import { EclipseAttacker } from "./eclipse-attacker.ts";
+import { EclipseAttacker } from "../../testing/proof-of-work/eclipse-attacker.ts";
 
 const [ATTACKER, HONEST, VICTIM] = [0, 1, 2];
 const [COINS, MERCHANT, AMOUNT, FEE] = [7, 8, 10, 1];

@@ -4,7 +4,7 @@ import { ALL_POWER, ATTACK_CHAIN } from "../../testing/attack-chain.ts";
 import { COIN_ACCOUNTS, coinLedger } from "../../testing/coins.ts";
 import { BlockForge, GENESIS } from "../../testing/block-forge.ts";
 import { minerAccount, miningNetwork } from "../../testing/mining-network.ts";
-import { selfishRevenue, selfishThreshold } from "./attack-odds.ts";
+import { selfishRevenue, selfishThreshold } from "../../testing/proof-of-work/attack-odds.ts";
 import { Chain } from "./chain.ts";
 import { SelfishMiner } from "./selfish-miner.ts";
 import type { StrategyActions } from "./strategy.ts";

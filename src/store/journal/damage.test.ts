@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { command, joinBytes, journalOf, readAll } from "../../testing/journal-samples.ts";
 import type { SampleEntry } from "../../testing/journal-samples.ts";
-import { MemorySource } from "./byte-source.ts";
+import { MemorySource } from "../../testing/memory-source.ts";
 import { EntryKind } from "./entry-kind.ts";
 import { JournalCorrupt } from "./journal-error.ts";
 import { FILE_HEADER_BYTES } from "./layout.ts";

@@ -4,7 +4,7 @@ import { InvariantError } from "../../core/assert.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
 import { MemorySink, command, copyOf, journalOf, joinBytes, readAll } from "../../testing/journal-samples.ts";
 import type { SampleEntry } from "../../testing/journal-samples.ts";
-import { MemorySource } from "./byte-source.ts";
+import { MemorySource } from "../../testing/memory-source.ts";
 import { EntryKind } from "./entry-kind.ts";
 import { MAX_RECORD_ENTRY_BYTES } from "./entry-layout.ts";
 import { JournalUnusable } from "./journal-error.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { journalOf } from "../../testing/journal-samples.ts";
-import { MemorySource } from "./byte-source.ts";
+import { MemorySource } from "../../testing/memory-source.ts";
 import { EntryKind } from "./entry-kind.ts";
 import { SEGMENT_HEADER_BYTES, SEGMENT_MAGIC } from "./layout.ts";
 import { SEARCH_WINDOW_BYTES, findSegmentHeader } from "./segment-search.ts";

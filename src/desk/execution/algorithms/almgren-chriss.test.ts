@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
-import type { ExecutionProblem } from "./almgren-chriss.ts";
-import { costOf, optimalTrajectory } from "./almgren-chriss.ts";
+import type { ExecutionProblem } from "../../../testing/optimal-trajectory.ts";
+import { costOf, optimalTrajectory } from "../../../testing/optimal-trajectory.ts";
 
 /** The example of Almgren and Chriss (2000), section 3.4 and table 1: a million shares in five days. */
 const PAPER: ExecutionProblem = {

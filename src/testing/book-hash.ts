@@ -1,5 +1,5 @@
 import { RollingHash } from "../core/hash.ts";
-import type { OrderBook } from "./order-book.ts";
+import type { OrderBook } from "../market/order-book.ts";
 
 /**
  * A hash of a book's orders, in order of execution, and of its last trade; positions are not included. 32 hex digits.

@@ -1,13 +1,13 @@
 import type { Units } from "../../core/units.ts";
-import type { BlockBody } from "../block-body.ts";
-import { transferWords } from "../ledger/ledger-transaction.ts";
-import type { Signer } from "../signature.ts";
-import type { SignedTransaction } from "../transaction.ts";
-import { nonceOf, signTransaction } from "../transaction.ts";
-import type { Chain } from "./chain.ts";
-import type { Strategy, StrategyActions } from "./strategy.ts";
-import { honest } from "./strategy.ts";
-import type { TreeBlock } from "./tree-block.ts";
+import type { BlockBody } from "../../consensus/block-body.ts";
+import { transferWords } from "../../consensus/ledger/ledger-transaction.ts";
+import type { Signer } from "../../consensus/signature.ts";
+import type { SignedTransaction } from "../../consensus/transaction.ts";
+import { nonceOf, signTransaction } from "../../consensus/transaction.ts";
+import type { Chain } from "../../consensus/proof-of-work/chain.ts";
+import type { Strategy, StrategyActions } from "../../consensus/proof-of-work/strategy.ts";
+import { honest } from "../../consensus/proof-of-work/strategy.ts";
+import type { TreeBlock } from "../../consensus/proof-of-work/tree-block.ts";
 
 export interface EclipseOptions {
   readonly account: number;
