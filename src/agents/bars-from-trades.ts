@@ -22,7 +22,7 @@ export interface BarOptions {
   readonly days?: TradingDays | undefined;
 }
 
-/** Gathers a market's trades into bars, by time of receipt, for an agent that has `onBar` and no desk, or `legacyBars`. */
+/** Gathers a market's trades into bars, by time of receipt, for an agent that has `onBar` and no desk. */
 export function withBars(handlers: AgentHandlers, options: BarOptions): AgentHandlers {
   if (handlers.onBar === undefined) return handlers;
   const { market, startNs, dateMs, intervalNs = NS_PER_MINUTE } = options;

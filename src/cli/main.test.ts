@@ -50,11 +50,7 @@ test.each([
   [["surveil", "nowhere"], /^error: nowhere is no run: the folder .*nowhere does not exist\n$/],
   [["replay", "nowhere", "--fork"], /^error: --fork needs --until: where does the new run part from the old one\?\n$/],
   [["replay", "nowhere", "--set", "a=b"], /^error: --set needs --fork: a replay changes nothing\n$/],
-  [
-    ["replay", "nowhere", "--rules", "2c63eb4"],
-    /^error: a replay takes its rules from the stored run, so it has no --rules/,
-  ],
-  [["replay", "nowhere", "--rules"], /^error: a replay takes its rules from the stored run/],
+  [["backtest", "dip.ts", "--data", "a.csv", "--rules", "0.3.0"], /^error: unknown option '--rules'/],
   [["doctor", "nowhere"], /^error: nowhere is no run: /],
   [["import", "nowhere.gz"], /^error: nowhere\.gz: cannot be opened: ENOENT/],
   [["import", "bin"], /^error: bin: expected a folder with data files/],

@@ -4,7 +4,6 @@ import { z } from "zod";
 
 import { JsonSpans } from "../../src/agents/ai/answers/json-spans.ts";
 import { readAnswer } from "../../src/agents/ai/answers/read-answer.ts";
-import { objectBetweenBraces } from "../../src/agents/ai/answers/reader-versions.ts";
 
 const SCHEMA = z.strictObject({ code: z.string(), size: z.int() });
 const RUNS = { numRuns: 2_000 };
@@ -51,12 +50,21 @@ test("two different answers are never chosen between", () => {
   fc.assert(property, RUNS);
 });
 
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 test("the scanner agrees with JSON.parse on damaged JSON", () => {
   const damage = fc.constantFrom("", ...'{}[]",:\\0-.eu \n\u00A0'.split(""));
   const property = fc.property(fc.json(), fc.nat(), fc.nat(2), damage, (json, place, removed, added) => {
     const at = place % (json.length + 1);
     const text = `{"a":${json.slice(0, at)}${added}${json.slice(at + removed)}}`;
-    expect(new JsonSpans(text).endOf(0) === text.length).toBe(objectBetweenBraces(text) !== undefined);
+    expect(new JsonSpans(text).endOf(0) === text.length).toBe(isJson(text));
   });
   fc.assert(property, RUNS);
 });

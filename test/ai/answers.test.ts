@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 
-import { readerOf } from "../../src/agents/ai/answers/reader-versions.ts";
+import { readAnswer } from "../../src/agents/ai/answers/read-answer.ts";
 import { conclusionIn } from "../../src/agents/ai/final-answer.ts";
 import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import { inputOf } from "../../src/llm/wire-schema.ts";
@@ -16,7 +16,6 @@ const ANSWER = JSON.stringify(CONCLUSION);
 const DRAFT = JSON.stringify({ ...CONCLUSION, reason: "draft" });
 const WITH_EXTRA = JSON.stringify({ ...CONCLUSION, confidence: 1 });
 const WITH_LATEX = `Reward to risk is \\frac{3}{1}.\n${ANSWER}`;
-const TODAY = { answerReader: 2 };
 
 test.each([
   WITH_LATEX,
@@ -30,7 +29,7 @@ test.each([
   `The desk said {"reason":"noEntries"}. ${WITH_EXTRA}`,
   `The form is {"observation": what I see}. ${ANSWER} ${WITH_EXTRA}`,
 ])("the conclusion is found in %j", (text) => {
-  expect(conclusionIn(text, SCHEMA, TODAY)).toEqual(CONCLUSION);
+  expect(conclusionIn(text, SCHEMA)).toEqual(CONCLUSION);
 });
 
 test.each([
@@ -43,11 +42,11 @@ test.each([
   [`{"name":"place_market_order","arguments":{}} ${ANSWER}`, "did not run"],
   ['{"place_market_order":{"reason":"trend"}}', "did not run"],
 ])("%j fails with: %s", (text, message) => {
-  expect(conclusionIn(text, SCHEMA, TODAY)).toHaveProperty("message", expect.stringContaining(message));
+  expect(conclusionIn(text, SCHEMA)).toHaveProperty("message", expect.stringContaining(message));
 });
 
 test("prose with empty braces is a reason", () => {
-  expect(conclusionIn("My orders are {}.", SCHEMA, TODAY)).toHaveProperty("reason", "My orders are {}.");
+  expect(conclusionIn("My orders are {}.", SCHEMA)).toHaveProperty("reason", "My orders are {}.");
 });
 
 // A search that starts over at each brace or line would take hours on these.
@@ -55,21 +54,15 @@ test.each(["{", '{"a":', '{"a":["', '{"', "{}", "<think>", "\n.", '\\"'])(
   "a megabyte of %j is read in time",
   (unit) => {
     const noise = unit.repeat(1e6 / unit.length);
-    expect(conclusionIn(`${noise} {"reason":`, SCHEMA, TODAY)).toHaveProperty("kind", "brokenAnswer");
-    expect(conclusionIn(noise + ANSWER, SCHEMA, TODAY)).toEqual(CONCLUSION);
+    expect(conclusionIn(`${noise} {"reason":`, SCHEMA)).toHaveProperty("kind", "brokenAnswer");
+    expect(conclusionIn(noise + ANSWER, SCHEMA)).toEqual(CONCLUSION);
   },
 );
 
-test("a new trader reads past braces, and a stored one without the setting fails as it did", async () => {
+test("a trader reads past braces", async () => {
   const model: Model = () => ({ reply: { text: WITH_LATEX, calls: [] }, usage: NO_USAGE });
   expect((await flyTrader({ model })).decisions).toMatchObject([CONCLUSION]);
-  const problem = "expected a JSON object, found broken JSON";
-  expect(conclusionIn(WITH_LATEX, SCHEMA, {})).toHaveProperty(
-    "message",
-    `the final answer breaks its schema: ${problem}`,
-  );
-  expect(readerOf({})(WITH_LATEX, SCHEMA)).toMatchObject({ problem });
-  expect(readerOf(TODAY)(WITH_LATEX, SCHEMA)).toEqual({ answer: CONCLUSION });
+  expect(readAnswer(WITH_LATEX, SCHEMA)).toEqual({ answer: CONCLUSION });
 });
 
 test("a tool gets neither a fragment of its arguments nor one of two versions", () => {

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import { NS_PER_MINUTE } from "../../src/core/units.ts";
 import { scripted } from "../../src/testing/desk/scripted-agent.ts";
+import { askEvenInStandstill } from "./always-asked.ts";
 import type { Model } from "./trader-flight.ts";
 import { BUY, calls, CONCLUSION, flyTrader, inTurn, says, SELL } from "./trader-flight.ts";
 
@@ -154,10 +155,11 @@ test("a hijacked provider cannot change the tools", async () => {
 });
 
 test("tampered books stop entries at the next reconciliation", async () => {
+  askEvenInStandstill();
   const { results } = await flyTrader({
     model: inTurn(says(CONCLUSION), buys),
     seconds: 25,
-    parameters: { wake: { intervalMin: "10s", intervalMax: "10s", onlyIfAble: false } },
+    parameters: { wake: { intervalMin: "10s", intervalMax: "10s" } },
     desk: { reconcileEvery: "5s" },
     onDesk: (desk) => void desk.decisions.listeners.add(() => desk.path.portfolio.adjustPosition(0, 500, 100_000)),
   });

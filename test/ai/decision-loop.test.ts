@@ -4,6 +4,7 @@ import type { ModelAnswer, ModelFailure } from "../../src/agents/ai/model-protoc
 import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import { Expenses } from "../../src/desk/portfolio/expenses.ts";
+import { askEvenInStandstill } from "./always-asked.ts";
 import { BUY, calls, CONCLUSION, flyTrader, inTurn, says } from "./trader-flight.ts";
 
 const buys = calls(["place_market_order", BUY]);
@@ -13,11 +14,12 @@ const fails = (kind: ModelFailure["kind"], more = {}): ModelAnswer => ({
 });
 
 test("a price move, an exit, an alert and the longest interval each wake the agent", async () => {
+  askEvenInStandstill();
   const { decisions } = await flyTrader({
     model: inTurn(buys),
     seconds: 65,
     mids: { 20: 99_520, 30: 99_500 },
-    parameters: { wake: { intervalMin: "1s", intervalMax: "20s", onlyIfAble: false } },
+    parameters: { wake: { intervalMin: "1s", intervalMax: "20s" } },
     desk: { kill: [{ at: "60s", grade: "halt" }] },
   });
   expect(decisions.map(({ wokenBy }) => wokenBy.join())).toEqual(["start", "price move", "exit", "interval", "alert"]);

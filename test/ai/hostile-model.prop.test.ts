@@ -6,6 +6,7 @@ import type { OrderPlan } from "../../src/desk/model/order-record.ts";
 import { Side } from "../../src/model/side.ts";
 import { extent } from "../../src/testing/extent.ts";
 import type { Desk } from "../../src/trading/desk.ts";
+import { askEvenInStandstill } from "./always-asked.ts";
 import type { Call } from "./trader-flight.ts";
 import { calls, flyTrader, inTurn } from "./trader-flight.ts";
 
@@ -94,6 +95,7 @@ function audit(desk: Desk, broken: string[], reached: Set<string>) {
 }
 
 test("no sequence of tool calls passes a limit, leaves a position without a stop, or sends an entry twice", async () => {
+  askEvenInStandstill();
   const reached = new Set<string>();
   const path = fc.array(fc.integer({ min: 99_000, max: 101_000 }), { minLength: 9, maxLength: 9 });
   const property = fc.asyncProperty(
@@ -109,8 +111,7 @@ test("no sequence of tool calls passes a limit, leaves a position without a stop
         mids: Object.fromEntries(prices.map((mid, index) => [14 + 7 * index, mid])),
         depthLots,
         limits: LIMITS,
-        // The model is asked beyond the loss limit too, so that the desk has to deny it.
-        parameters: { entriesPerHourMax: 1000, wake: { intervalMin: "10s", intervalMax: "10s", onlyIfAble: false } },
+        parameters: { entriesPerHourMax: 1000, wake: { intervalMin: "10s", intervalMax: "10s" } },
         onDesk: (desk) => audit(desk, broken, reached),
       });
       expect([...new Set(broken)]).toEqual([]);

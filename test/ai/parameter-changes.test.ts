@@ -7,7 +7,6 @@ import { describe, expect, onTestFinished, test } from "vitest";
 
 import { MODEL_SERVICE, type ModelRequest } from "../../src/agents/ai/model-protocol.ts";
 import type { AgentFactory } from "../../src/agents/port.ts";
-import { type Rules, rulesOfEdition } from "../../src/core/rules.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { systemClock } from "../../src/kernel/system-clock.ts";
 import { runInfo } from "../../src/runs/dashboard/run-info.ts";
@@ -33,7 +32,7 @@ const UNPACKED: Code = { made: "const { width } = parameters", each: "use(width)
 /** The model sets its lease at second 11, for 15 seconds. */
 const FIRST_SECONDS = [1, 13];
 
-function open(code: Code, firstSecond: number, rules?: Rules): { world: World; used: unknown[] } {
+function open(code: Code, firstSecond: number): { world: World; used: unknown[] } {
   const used: unknown[] = [];
   const bind = runInThisContext(`(use) => ({ parameters }) => {
     let kept;
@@ -52,17 +51,16 @@ function open(code: Code, firstSecond: number, rules?: Rules): { world: World; u
     traderScenario({ seconds: 39, parameters: { leases }, desk: { supervise: {} } }),
     "ai.yaml",
   );
-  return { world: new World(scenario, { journal: discardingJournal, factories, rules }), used };
+  return { world: new World(scenario, { journal: discardingJournal, factories }), used };
 }
 
 interface Course {
-  readonly rules?: Rules;
   /** A fork sets this width while the lease runs. */
   readonly forked?: number;
 }
 
-async function lease(code: Code, firstSecond = 1, { rules, forked }: Course = {}): Promise<Record<string, unknown>> {
-  const { world, used } = open(code, firstSecond, rules);
+async function lease(code: Code, firstSecond = 1, { forked }: Course = {}): Promise<Record<string, unknown>> {
+  const { world, used } = open(code, firstSecond);
   const model = inTurn(
     calls(["set_strategy_parameters", { reason: "test", parameters: [{ name: CHANGE.path, value: 14 }] }]),
   );
@@ -163,16 +161,12 @@ test("a fork changes the AI trader's wake, but not the parts that it reads once"
   const [trader] = world.groups.filter(({ parameters }) => "wake" in parameters);
   const change = (value: object): void => applyChange(world, { events: 0, path: `${trader.name}.wake`, value });
   expect(() => change({ first: "77s" })).toThrow("cannot be made");
-  expect(() => change({ onlyIfAble: false })).toThrow("cannot be made");
-  change({ onlyIfAble: true, moveBps: 5 });
+  change({ moveBps: 5 });
   expect(trader.parameters["wake"]).toMatchObject({ moveBps: 5 });
 });
 
 test("the end of a lease does not undo a fork's change", async () => {
   expect(await lease({ each: FRESH }, 1, { forked: 7 })).toMatchObject({ used: [10, 14, 7] });
-  expect(await lease({ each: FRESH }, 1, { forked: 7, rules: rulesOfEdition(2) })).toMatchObject({
-    used: [10, 14, 7, 10],
-  });
 });
 
 test.each<[string, string, unknown]>([
@@ -190,11 +184,7 @@ test.each<[string, string, unknown]>([
   expect(groups.at(-1)?.watch?.obstacleTo("lease", "oversold")).toEqual(obstacle);
 });
 
-test("leases and forks of earlier releases repeat, though they did nothing", async () => {
-  expect(await lease(UNPACKED, 1, { rules: rulesOfEdition(2) })).toMatchObject({
-    status: "accepted",
-    shown: [10, 14, 10],
-  });
+test("the replay of a fork applies its change, even if the agent never reads it again", async () => {
   const { world, used } = open(UNPACKED, 1);
   await fly(world, { clock: systemClock, untilNs: 5e9, changes: [CHANGE] });
   expect(used).toEqual([10]);

@@ -1,8 +1,6 @@
 import { expect, test } from "vitest";
 import { BUY, calls, type Flown, flyTrader, inTurn } from "./trader-flight.ts";
 
-const EVERY_10S = { intervalMin: "10s", intervalMax: "10s" };
-
 function secondsOf({ decisions }: Flown): number[] {
   return decisions.map(({ atNs }) => Math.floor(atNs / 1e9));
 }
@@ -55,11 +53,6 @@ test("a trader that was stopped out beyond its daily loss limit asks no more", a
     model: inTurn(calls(["place_market_order", BUY])),
   });
   expect([flown.lots, secondsOf(flown)]).toEqual([0, [10]]);
-});
-
-test("with wake.onlyIfAble off, as in older runs, a halted trader is asked", async () => {
-  const parameters = { wake: { ...EVERY_10S, onlyIfAble: false } };
-  expect(secondsOf(await flyTrader({ seconds: 45, desk: killed("halt"), parameters }))).toEqual([10, 20, 30, 40]);
 });
 
 test("a trader with a budget is shown that, and sizes by it, in a larger account", async () => {

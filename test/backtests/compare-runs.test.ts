@@ -60,12 +60,6 @@ test("two backtests show their figures, options, lines and first different trade
   expect(stdout).not.toContain("\u001b");
 });
 
-test("a rule that is stored with a mark of its own differs by --rules alone", async () => {
-  const { backtest } = project();
-  await backtest();
-  expect((await backtest(["--rules", "no-moved-quotes"])).previous).toContain("differs in --rules:");
-});
-
 test("other data or another period brings a warning, and the previous run is the strategy's own on this data", async () => {
   const { at, backtest } = project();
   const first = await backtest();

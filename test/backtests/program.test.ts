@@ -104,25 +104,3 @@ test.each([
 ])("backtest(%j) is refused", async (wrong, message) => {
   await expect(backtest({ strategy, data, ...(wrong as object) })).rejects.toThrow(message);
 });
-
-test("a backtest of the legacy rules replays, and names the rule that changes it today", async () => {
-  place.write(
-    "SPLIT.csv",
-    "date,open,high,low,close,volume,split_coefficient\n2024-01-01,8,8,8,8,900,1\n2024-01-02,8,8,8,8,900,1\n2024-01-03,2,2,2,2,900,4\n",
-  );
-  const { run } = await place.json(
-    "backtest",
-    "flip.mjs",
-    "--data",
-    "SPLIT.csv",
-    "--legacy-bars",
-    "--no-check",
-    "--fee",
-    "0",
-    "--cash",
-    "100",
-  );
-  expect((await place.run("replay", String(run))).stdout).toMatch(
-    /^equal.*\n.*returns 0.0+% instead of .18.0+%:\n {2}corporate-actions: splits, dividends and rolls act/,
-  );
-});

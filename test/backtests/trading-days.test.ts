@@ -83,9 +83,6 @@ test("a share has the same bars before and after the clocks change, although its
   expect(resampled.map((row) => `${textOf(row[0])} ${row[5] / 1000}`)).toEqual(
     bars.map((bar) => bar.replace(/ \S+/, "")),
   );
-  const earlier = await backtest(path, "--interval 4h --rules 1");
-  expect(earlier.bars[0]).toBe("03-04T12:00 03-04T16:00 3");
-  expect((await cli("replay", earlier.run)).stdout).toMatch(/^equal/);
 });
 
 test.each([
@@ -259,7 +256,6 @@ test("markets that open at the same moment on different exchanges keep their own
 
 test.each([
   ["days", sessions("UTC", { from: 0 }), "", "03-09T00:00 104.5"],
-  ["days under the earlier rules", sessions("UTC", { from: 0 }), " --rules 1", "03-12T00:00 104.5"],
   ["a share's half hours", sessions("America/New_York", NEW_YORK), "", "03-15T20:00 229.5"],
   ["a future's hours", FUTURE, "", "03-08T22:00 214.5"],
 ])("on %s, a weekly indicator has the finished week at Friday's close", async (_, times, flags, first) => {

@@ -8,7 +8,6 @@ import { BarSession } from "../../src/backtest/parity/bar-session.ts";
 import { type BacktestOptions, runBacktest } from "../../src/backtest/run-backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { TODAYS_RULES, without } from "../../src/core/rules.ts";
 import { sum } from "../../src/core/statistics/descriptive.ts";
 import type { Funding } from "../../src/data/bar-types.ts";
 import { proxyAgent } from "../../src/lab/research/sandbox/proxy-agent.ts";
@@ -47,9 +46,7 @@ test("a payment at the close counts in the next bar, and nothing is known beyond
   const funding = fundingAt([HOUR_MS, 1.5 * HOUR_MS, 3 * HOUR_MS + 2, 5 * HOUR_MS], (at) => 2 ** at / 1_024);
   runBacktest({ agent, funding, bars: barsOf(flat(9)) });
   const expected = [undefined, 3, 0, 4, 0, 8, 0, undefined, undefined];
-  expect(seen.splice(0).map((paid) => paid && paid * 1_024)).toEqual(expected);
-  runBacktest({ agent, funding, bars: barsOf(flat(9)), rules: without(TODAYS_RULES, ["funding-paid"]) });
-  expect(new Set(seen)).toEqual(new Set([undefined]));
+  expect(seen.map((paid) => paid && paid * 1_024)).toEqual(expected);
 });
 
 test.for<[string, Partial<BacktestOptions>]>([

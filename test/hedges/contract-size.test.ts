@@ -84,7 +84,6 @@ describe("in a backtest", () => {
     [{ prices: THOUSAND.map((price) => (3 * price).toFixed(4)) }, "Check that both are the same asset"],
     [{ contract: "1000BONKUSDT" }, "expected two markets of one base asset"],
     [{ size: 50 }, "a power of ten"],
-    [{ size: 1000, rules: "0.3.0" }, "needs the rule contract-sizes"],
   ])("%j is refused", async (options, message) => {
     await expect(run(options)).rejects.toThrow(message);
   });
@@ -106,11 +105,6 @@ describe("in a backtest", () => {
   test("a contract that changes its size on the way spoils the result", async () => {
     const { findings } = await run({ prices: [0.0101, 0.0101, 0.0101, 0.0006, 0.0006, 0.0006] });
     expect(findings.find(({ sentence }) => sentence.includes("over twice the other"))?.severity).toBe("critical");
-  });
-
-  test("the rules of 0.3.0 hedge one to one", async () => {
-    const { fills } = await run({ contract: "PEPEUSDT", rules: "0.3.0", cash: 1e7 });
-    expect(fills.slice(0, 2).map(({ qty }) => qty)).toEqual([4e8, 4e8]);
   });
 });
 

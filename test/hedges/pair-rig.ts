@@ -24,7 +24,7 @@ export const NOTIONAL_MIN = [5, 20];
 export type Call = (agent: RunningAgent, spot: Market, perp: Market) => unknown;
 export type Trouble = "outage" | "429" | "lostAnswers" | "lostFeed" | "thinBook" | "none";
 
-export interface PairOptions extends Pick<UnattendedOptions, "rules" | "journal"> {
+export interface PairOptions extends Pick<UnattendedOptions, "journal"> {
   readonly limits?: Readonly<Record<string, number>>;
   /** The parts of the budget. */
   readonly cash?: readonly [spot: number, perp: number];
@@ -72,7 +72,6 @@ export class PairRig extends UnattendedDesk {
     super({
       kinds: ["spot", "contract"],
       scenario: pairScenario(options),
-      rules: options.rules,
       ...(options.journal && { journal: options.journal }),
       agent: options.agent ?? onBarsOf(strategy, { interval: "5s" }),
       serve: (question) =>

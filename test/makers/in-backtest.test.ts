@@ -5,9 +5,6 @@ import type { BacktestCall, BacktestResult } from "../../src/backtest/program/ba
 import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { type MadeUpBook, rowsOf, snapshot, START_MS, writeRows } from "./made-up-books.ts";
-import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
-import { DEFAULT_MODEL } from "../../src/backtest/layers/market-layers.ts";
-import { runBacktest } from "../../src/backtest/run-backtest.ts";
 
 const place = new Workplace();
 const SPOT = { venue: "binance-spot" };
@@ -112,8 +109,6 @@ describe("a quote that moves at 100 ms, with a latency of 10 ms", () => {
     ["is there after one latency at USD-M", {}, {}, ["115 buy 2@997"]],
     ["and on spot", SPOT, {}, ["115 buy 2@997"]],
     ["takes two elsewhere", { venue: "bybit" }, {}, []],
-    ["and by the rules of 0.3.0", {}, { rules: "0.3.0" }, []],
-    ["and without the rule", {}, { rules: "no-moved-quotes" }, []],
   ])("%s", async (_, book, more, fills) => {
     const data = recording(["115 trade sell 997 21"], book);
     expect(fillsOf(await run(moving(997), data, more))).toEqual(fills);
@@ -180,13 +175,6 @@ describe("gaps", () => {
     expect(findingOf(result, "gaps in the book")).toContain("BTCUSDT has 1 gap");
   });
 
-  test("a run that was stored before the rule still fills across one", async () => {
-    const data = [recording([OPENING, ...snapshot(9_000, 900)])];
-    const inputs = await loadInputs({ agent: plain(rest), data, reading: {}, readsBook: true });
-    const marketModel = { ...DEFAULT_MODEL, layer: "queue", stopsAtGaps: undefined } as const;
-    expect(runBacktest({ ...inputs, marketModel }).fills).toHaveLength(1);
-  });
-
   test("a maker is not called in one, and a stop fires at the next book", async () => {
     const mids: number[] = [];
     const enter: Act = (agent, [market]) => void agent.buy(market, { qty: 1, exits: { stopPrice: 950 } });
@@ -225,9 +213,8 @@ describe("a hedge", () => {
 
   test("is made after all if the late lead finds no bid, as on a desk", async () => {
     const perp = recording(["400 level bid 998 1", "400 level bid 996 0", "3000 level bid 998 9"]);
-    const late = (more = {}) => run(maker(bid(35), hedge), [spot(35), perp], more).then(fillsOf);
-    expect((await late()).slice(4)).toEqual(["1510 unwind 10@980", "4670 hedge 4@998"]);
-    expect((await late({ rules: "0.3.0" })).slice(4)).toEqual(["1510 unwind 10@980"]);
+    const fills = fillsOf(await run(maker(bid(35), hedge), [spot(35), perp]));
+    expect(fills.slice(4)).toEqual(["1510 unwind 10@980", "4670 hedge 4@998"]);
   });
 
   test("whose book is lost is unwound", async () => {
@@ -291,11 +278,6 @@ describe("a pair's close", () => {
   test("is overtaken by its stop", async () => {
     const { fills } = await closed(snapshot(3_000, 960), hollow);
     expect(fills.slice(2)).toEqual(["3000 stop 5@958", "4010 hedge 5@1020"]);
-  });
-
-  test("goes at once under the earlier rule", async () => {
-    const { fills } = await closed([], hollow, { rules: "0.3.0" });
-    expect(fills).toEqual(["1010 sell 8@998", "1020 hedge 3@1002", "2020 hedge 5@1020"]);
   });
 });
 

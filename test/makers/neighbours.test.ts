@@ -1,7 +1,6 @@
 // An entry that has to be repeated, beside a maker on the same desk. The others bid 3,000 for ether, and ask 3,001.
 import { describe, expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
-import { rulesOfEdition } from "../../src/core/rules.ts";
 import { Side } from "../../src/model/side.ts";
 import { type Call, PERP, PairRig } from "../hedges/pair-rig.ts";
 import { MakerRig } from "./maker-rig.ts";
@@ -108,15 +107,6 @@ describe("a repeated entry", () => {
     const rig = refusedOnce();
     rig.accounts[PERP].markTicks = 298_500;
     expect(rig.trouble(PERP, "none").run(12).holds[PERP]).toBe(1);
-  });
-
-  test.each([
-    [3, 315_001],
-    [4, undefined],
-  ])("has under the rules of edition %i the limit %s, so that stored sessions replay", (edition, limitTicks) => {
-    const rig = new PairRig({ onStart: () => undefined, rules: rulesOfEdition(edition) });
-    rig.trouble(PERP, "429").call(buy).price(3100).trouble(PERP, "none").run(12);
-    expect([rig.holds[PERP], [...rig.sent.values()].at(-1)?.limitTicks]).toEqual([1, limitTicks]);
   });
 
   test("keeps to its bound, also with what a thin book leaves", () => {

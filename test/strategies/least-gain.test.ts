@@ -28,21 +28,12 @@ describe.each(["buy", "sell"] as const)("entered by %s", (side) => {
     expect(holding).toMatchObject({ qty: direction * 90, profitPrice, stopPrice });
   });
 
-  test.each(CASES)("a desk keeps %j a tick from the entry, and notes the rule for replays", (exits) => {
+  test.each(CASES)("a desk keeps %j a tick from the entry", (exits) => {
     const rig = new UnattendedDesk({ kind: "contract", stops: "none" });
     rig.account.spreadTicks = 0;
     rig.start().act((agent, market) => (agent as RunningAgent)[side](market, { qty: 0.1, exits }));
     const targetPrices = [(3_000 + direction * 0.01).toFixed(2)];
     const stopPrices = [(3_000 - direction * 0.01).toFixed(2)];
     expect(holdingsOf(rig.run(1).desk)).toMatchObject([{ targetPrices, stopPrices }]);
-    expect(rig.desk.record.metRules).toContain("least-gain");
-  });
-
-  test("a desk does not note the rule for exits that it leaves as they were", () => {
-    const rig = new UnattendedDesk({ kind: "contract" }).start();
-    rig.act((agent, market) =>
-      (agent as RunningAgent)[side](market, { qty: 0.1, exits: { stopLoss: "1%", takeProfit: "1%" } }),
-    );
-    expect(rig.run(1).desk.record.metRules).not.toContain("least-gain");
   });
 });

@@ -4,7 +4,7 @@ import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { marketText } from "../../src/testing/strategy-hosts.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
-import { type Decide, HOSTS, type Trades, backtestOf, deskOf, tradesOfBacktest, tradesOfDesk } from "./copies.ts";
+import { type Decide, HOSTS, type Trades, backtestOf, deskOf, tradesOfDesk } from "./copies.ts";
 
 const flat = (price: number): number[] => Array.from({ length: 6 }, () => price);
 /** Listed against the alphabet, which is to decide. */
@@ -253,22 +253,6 @@ describe.each(["spot", "contract"] as const)("two strategies on one desk, %s", (
     const rig = deskOf(decide, setup, { ...two, desk: "budget: 10000, strategies: [{ name: small, budget: 3000 }]" });
     expect(tradesOfDesk(rig.runTo())).toEqual({});
     expect(rig.accounts[0].open).toMatchObject([{ qtyLots: Math.floor(7_000 / 9.09) }]);
-  });
-});
-
-describe("the earlier rules", () => {
-  const setup = { prices: CRASH, handler: "onBar" } as const;
-
-  test("let each copy count only its own profit", () => {
-    const backtest = tradesOfBacktest(backtestOf(afterALoss, setup, { rules: "no-one-budget" }));
-    const desk = tradesOfDesk(deskOf(afterALoss, setup, { desk: "budget: 10000" }).runTo());
-    expect([backtest["BBB"], desk["BBB"]]).toEqual([["4: buy 200"], ["4: buy 200"]]);
-  });
-
-  test("shared a backtest's cash before its cap", () => {
-    const decide: Decide = (agent, symbol, close) => close === 1 && buyWhenFlat(agent, symbol, close);
-    const record = backtestOf(decide, { ...setup, prices: FOUR, limits: { positionsMax: 2 } }, { rules: "0.2.0" });
-    expect(tradesOfBacktest(record)).toEqual({ AAA: ["1: buy 250"], BBB: ["1: buy 250"] });
   });
 });
 

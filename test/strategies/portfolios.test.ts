@@ -118,15 +118,17 @@ const FLAT = { closes: { A: [10, 10, 10, 10], B: [20, 20, 20, 20] }, past: 0 };
 const aboutOrders = ({ findings = [] }: BacktestRecord): string[] =>
   findings.flatMap(({ severity, sentence }) => (/ cut | smaller /.test(sentence) ? `${severity}: ${sentence}` : []));
 
-test.each([
-  [false, ["price,benchmark", "10,100", "10,100", "15,125"], 0.25],
-  [true, ["price", "10", "10", "15"], 0.5],
-])("the price in equity.csv is the first instrument's; legacyBars: %s", (legacyBars, columns, benchmarkReturn) => {
+test("the price in equity.csv is the first instrument's", () => {
   const agent = defineAgent(() => ({ onBar: () => undefined }));
-  const record = inBacktest(agent, { closes: { B: [10, 15], A: [20, 20] }, past: 0 }, { legacyBars });
-  expect(writeResults(place.file("."), record)).toMatchObject({ benchmarkReturn });
+  const record = inBacktest(agent, { closes: { B: [10, 15], A: [20, 20] }, past: 0 });
+  expect(writeResults(place.file("."), record)).toMatchObject({ benchmarkReturn: 0.25 });
   const rows = readFileSync(place.file("equity.csv"), "utf8").trim().split("\n");
-  expect(rows.map((row) => row.split(",").slice(3, -1).join())).toEqual(columns);
+  expect(rows.map((row) => row.split(",").slice(3, -1).join())).toEqual([
+    "price,benchmark",
+    "10,100",
+    "10,100",
+    "15,125",
+  ]);
 });
 
 test.each([[{ A: 0.5, B: -0.5 }], [{ A: 1 }]])("room for the fee of %o is no reason to warn", (weights) => {

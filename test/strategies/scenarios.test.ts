@@ -14,13 +14,9 @@ test("an agent gets a desk by its handlers, whatever its file says", async () =>
   place.write("rule.mjs", "export default () => ({ onBar() {} });");
   place.write("imports.mjs", 'export { default } from "./rule.mjs";');
   place.write("talks.mjs", "/* no onBar */ export default () => ({ onQuote() {} });");
-  const agents = [
-    "{ file: talks.mjs, name: a }",
-    "{ file: imports.mjs, name: b }",
-    "{ file: rule.mjs, name: c, legacyBars: true }",
-  ];
+  const agents = ["{ file: talks.mjs, name: a }", "{ file: imports.mjs, name: b }"];
   const scenario = await withBarDesks(parseScenario(scenarioText({ agents }), "s.yaml"), place.file("s.yaml"));
-  expect(scenario.agents.map(({ desk }) => desk)).toEqual([undefined, "desk", undefined]);
+  expect(scenario.agents.map(({ desk }) => desk)).toEqual([undefined, "desk"]);
 });
 
 test("an agent that reads a later value of the fundamental is noted, and one that reads the present is not", () => {

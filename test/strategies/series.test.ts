@@ -155,7 +155,6 @@ test("every spelling of a crossing agrees, and a stored backtest keeps its wrong
   expect(seen.filter(([isCross]) => isCross).length).toBeGreaterThan(20);
   expect(seen.filter((row) => new Set(row).size > 1)).toEqual([]);
   expect(warnings).toBe("");
-  expect(read(spellings, { legacySeries: true }).seen.filter((row) => row[1]).length).toBeGreaterThan(500);
 });
 
 test("a crossing of longer bars lasts one close, and a short series crosses a long one at any", () => {

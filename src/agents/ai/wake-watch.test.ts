@@ -5,20 +5,18 @@ import { WakeWatch } from "./wake-watch.ts";
 
 interface Pace {
   readonly mode?: string;
-  readonly atCloses?: boolean;
   readonly minutes?: readonly [least: number, most: number];
   /** How long after its close a bar arrives. */
   readonly barLateS?: number;
 }
 
 /** The seconds at which a trader with bars of 4 minutes decides, if it starts at second 100. */
-function decisions({ mode = "paper", atCloses = true, minutes: [least, most] = [4, 4], barLateS = 2 }: Pace): number[] {
+function decisions({ mode = "paper", minutes: [least, most] = [4, 4], barLateS = 2 }: Pace): number[] {
   const wake = {
     first: 0,
     intervalMin: least * NS_PER_MINUTE,
     intervalMax: most * NS_PER_MINUTE,
     moveBps: 20,
-    atCloses,
   };
   const session = {
     mode,
@@ -43,7 +41,6 @@ test.each<[Pace, number[]]>([
   [{ mode: "live", minutes: [4, 8] }, [100, 482]],
   [{ barLateS: Infinity }, [100, 260, 500, 740]],
   [{ minutes: [5, 5] }, [100, 400, 700]],
-  [{ atCloses: false }, [100, 340, 580]],
 ])("with %j a trader decides at %j", (pace, seconds) => {
   expect(decisions(pace)).toEqual(seconds);
 });

@@ -205,7 +205,7 @@ function onDesk(call: string, agent: Agent): HostedAgent {
 function onBars(call: string, agent: Agent): AgentLayer {
   const { layer } = onDesk(call, agent);
   if (layer !== undefined) return layer;
-  throw new TypeError(`${call} is for agents on bars: expected a handler onBar or onBars, and no legacyBars`);
+  throw new TypeError(`${call} is for agents on bars: expected a handler onBar or onBars`);
 }
 
 function asStrategy(call: string, agent: Agent): StrategyLayer {

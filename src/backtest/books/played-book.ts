@@ -25,8 +25,8 @@ export interface BookFollower {
 export interface Playing {
   readonly originMs: number;
   readonly startMs: number;
-  /** Which lack of data stops all trading. Otherwise the last book stands until the next. */
-  readonly stopsAt: "nothing" | "gaps" | "gaps and the end";
+  /** Which lack of data stops all trading. With "gaps", the last book still stands after the end. */
+  readonly stopsAt: "gaps" | "gaps and the end";
 }
 
 /** A recorded book in one run, on the agent's clock. */
@@ -89,6 +89,6 @@ export class PlayedBook {
 
   #lacksData(): boolean {
     if (this.tape.isWhole) return this.nextNs === Infinity && this.#stopsAt === "gaps and the end";
-    return this.#hasBegun && this.#stopsAt !== "nothing";
+    return this.#hasBegun;
   }
 }

@@ -132,10 +132,9 @@ describe("queue", () => {
     ]);
   });
 
-  test("a gap ends an order, which in older runs was last in its queue after it", () => {
+  test("a gap ends an order", () => {
     const lines = ["gap", "clear &", "snapshotLevel bid 99 30", "trade sell 99 31"];
     expect(fills(lines, [BID])).toEqual([]);
-    expect(fills(lines, [BID], { stopsAtGaps: false })).toEqual(["1@99"]);
   });
 
   test("own orders share a trade, the best price first", () => {
@@ -303,7 +302,7 @@ describe("own impact", () => {
     expect(blocks.cost).toBeLessThan(twap(new Array<number>(26).fill(3_846), resilient).cost);
   });
 
-  test("a limit at the bid that the agent has pushed up does not fill, which in older runs made money", () => {
+  test("a limit at the bid that the agent has pushed up does not fill", () => {
     const agent = defineAgent(({ market }) => ({
       onStart: (self) => void self.submit(market, buy(100_000)),
       onBar(self, { close, closeMs }) {
@@ -313,7 +312,6 @@ describe("own impact", () => {
     const bars = tradesOf([...new Array<number>(9).fill(PRICE), 0.98 * PRICE]);
     const options = { agent, bars, ...ACCOUNT, intervalMs: 1_000, marketModel: model({ layer: "reactive" }) };
     expect(runBacktest(options).fills).toMatchObject([{ side: "buy" }]);
-    expect(runBacktest({ ...options, rules: 3 }).costs.impact).toBeLessThan(0);
   });
 
   test("an agent cannot sell into the price that it has pushed up, nor is it marked there", () => {

@@ -10,7 +10,7 @@ import { VenueAccounts } from "./venue-accounts.ts";
 
 /** 1,000 in cash at a leverage of 2. Instruments count in cents, and have a price of 10 in their own currency. */
 function openAccount(settings: GivenSettings = {}) {
-  const all = settingsOf({ cash: 1_000, leverage: 2, rules: "no-one-budget", ...settings });
+  const all = settingsOf({ cash: 1_000, leverage: 2, ...settings });
   const accounts = new VenueAccounts([{ name: undefined, isSpot: false, hasMarginCalls: true, settings: all }], []);
   const shared = accounts.all[0].account;
   const buyAll = (buyers: Holding[], awaitsSale: () => boolean) =>
@@ -154,8 +154,7 @@ test.each([
   { what: "a little too large are trimmed", lots: TRIMMED_LOTS, waits: false, order: "AB" },
   { what: "larger than that wait for a sale", lots: TRIMMED_LOTS + 1, waits: true, order: "AB" },
   { what: "of an unknown size wait too", lots: 0, waits: true, order: "AB" },
-  { what: "of an older run do neither", lots: 999, settings: { legacyInstruments: true }, waits: false, order: "BA" },
-])("before turns, purchases $what", ({ lots, settings, waits, order }) => {
+])("purchases $what", ({ lots, settings, waits, order }) => {
   const { buyAll, add, released } = openAccount(settings);
   const held = [waiting(lots)];
   const { holding, desk, lane } = add("B", { held });

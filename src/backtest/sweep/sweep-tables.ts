@@ -101,7 +101,7 @@ export function rankingRows(
   return [["#", ...space.axes.map(({ name }) => name), ...titles, ...(isMaker ? ["fills"] : [])], ...rows];
 }
 
-/** sweep.csv keeps the columns of earlier releases, so that a repeated sweep gives the same file. The JSON has these too. */
+/** The figures that only the JSON of a sweep has. Programs read sweep.csv by its columns. */
 const NOT_IN_CSV: readonly (keyof Performance)[] = ["meanWin", "meanLoss", "longestLosingStreak"];
 
 /** Every run of the ranked variants, then the failed runs. */

@@ -166,12 +166,3 @@ test.each([
   }
   expect(counts.repeated).toBe(repeated);
 });
-
-test("a sender remembers whether an answer took as long as the shortest timeout", () => {
-  const { sender } = bench();
-  offer(sender, 2, 0);
-  sender.acknowledge(1, 199 * MS);
-  expect([sender.hasWaitedLong(199 * MS), sender.hasWaitedLong(200 * MS)]).toEqual([false, true]);
-  sender.acknowledge(2, 215 * MS);
-  expect(sender.hasWaitedLong(SECOND)).toBe(true);
-});

@@ -1,7 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { CongestionWindow } from "./congestion-window.ts";
-import { RETRANSMIT_NS_MIN, RoundTripEstimate } from "./round-trip-estimate.ts";
+import { RoundTripEstimate } from "./round-trip-estimate.ts";
 import type { SegmentPool } from "./segment-pool.ts";
 import type { StreamHost } from "./stream-host.ts";
 
@@ -50,7 +50,6 @@ export class StreamSender {
   #deadlineNs: Nanos = Infinity;
   /** When the current timer is due; Infinity without one. */
   #timerNs: Nanos = Infinity;
-  #hadLateAnswer = false;
 
   constructor(stream: number, host: StreamHost, segments: SegmentPool) {
     this.#stream = stream;
@@ -79,14 +78,6 @@ export class StreamSender {
     if (expected > this.oldest) this.#advance(expected, underWay, timeNs, echoNs);
     else if (expected === this.oldest && underWay > 0) this.#repeat(underWay, timeNs);
     this.#sendSome(timeNs);
-  }
-
-  /** Whether a packet has waited for its acknowledgement as long as the shortest timeout. */
-  hasWaitedLong(nowNs: Nanos): boolean {
-    return (
-      this.#hadLateAnswer ||
-      (this.next > this.oldest && nowNs - this.#segments.sentAtNs(this.#head) >= RETRANSMIT_NS_MIN)
-    );
   }
 
   onTimer(timeNs: Nanos): void {
@@ -123,7 +114,6 @@ export class StreamSender {
   #advance(expected: number, underWay: number, timeNs: Nanos, echoNs: Nanos): void {
     const wasFull = underWay >= this.window.packets;
     const acknowledged = expected - this.oldest;
-    this.#hadLateAnswer = this.hasWaitedLong(timeNs);
     this.#drop(expected, timeNs, echoNs);
     this.#silentSinceNs = Infinity;
     this.#sameAcknowledgements = 0;

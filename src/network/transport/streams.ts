@@ -52,10 +52,6 @@ export class Streams implements StreamHost {
     return this.#streams[pair] !== undefined;
   }
 
-  dependOnTimeouts(nowNs: Nanos): boolean {
-    return this.#counts.repeated > 0 || this.#streams.some((stream) => stream?.sender.hasWaitedLong(nowNs) === true);
-  }
-
   open(pair: number, from: number, to: number): void {
     const sender = new StreamSender(pair, this, this.#segments);
     const receiver = new StreamReceiver(pair, this, this.#segments);

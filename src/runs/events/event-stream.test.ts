@@ -120,16 +120,3 @@ test("a source is tapped only while it has a subscriber", () => {
   );
   expect(taps()).toEqual([0, 0, 0, 0]);
 });
-
-test("the deprecated single-listener properties work beside the stream", () => {
-  const world = worldOf(SMALL);
-  const streamed: Record<string, number> = { venue: 0, delivery: 0, desk: 0, sample: 0, portfolio: 0 };
-  const raw = { venue: 0, delivery: 0 };
-  eventsOf(world).subscribe(({ source }) => streamed[source]++);
-  world.kernel.witness = { delivered: () => expect.unreachable() };
-  world.kernel.witness = { delivered: () => void raw.delivery++ };
-  world.venues[0].witness = { happened: () => void raw.venue++ };
-  world.kernel.run(world.endNs);
-  expect(streamed).toMatchObject(raw);
-  expect(raw.delivery).toBe(world.kernel.messages);
-});

@@ -55,7 +55,6 @@ export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "s
   /** Another scenario, with one desk. All its agents are made by `agent`. */
   readonly scenario?: Scenario;
   readonly agent?: AgentFactory;
-  /** Those of an earlier release, as in a replay. */
   /** Answers the agents' questions, such as those for candles. */
   readonly serve?: (request: unknown) => unknown;
   readonly openAccount?: (...parts: ConstructorParameters<typeof ModelAccount>) => ModelAccount;

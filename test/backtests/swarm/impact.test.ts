@@ -106,12 +106,6 @@ describe("orders of one moment", () => {
       [10_000, 20_000, 20_000].map((qty) => average(qty)),
     );
   });
-
-  test("count in one unit, although earlier rules give the member with less cash a finer lot", () => {
-    const members = { a: { create: acting(trade(30_000)), weight: 999 }, b: acting(trade(10_000)) };
-    const { moves } = run(members, { lot: undefined, cash: 1e14, legacyInstruments: true });
-    expect(moves).toEqual([average(40_000), average(40_000)]);
-  });
 });
 
 describe("in a reactive market", () => {
