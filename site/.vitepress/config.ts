@@ -38,7 +38,6 @@ export default defineConfig({
     search: {
       provider: "local",
       options: {
-        _render: (text, env, markdown) => (text.startsWith("# Moved\n") ? "" : markdown.render(text, env)),
         miniSearch: {
           searchOptions: {
             combineWith: "AND",

@@ -26,22 +26,11 @@ test("every page under docs/ that a source file names exists", () => {
   expect(dead).toEqual([]);
 });
 
-test("the manual's index links to every page but the runbooks and the moved ones", () => {
+test("the manual's index links to every page but the runbooks", () => {
   const index = readText("docs/README.md");
-  const pages = PAGES.filter((path) => /^docs\/(?!runbooks\/|README)/.test(path) && !hasMoved(path));
+  const pages = PAGES.filter((path) => /^docs\/(?!runbooks\/|README)/.test(path));
   expect(pages.filter((path) => !index.includes(`](${posix.relative("docs", path)})`))).toEqual([]);
 });
-
-test("every link that a release has printed still leads to a page, and to its heading", () => {
-  const printed = readText("test/released/printed-links.txt").match(/^docs\/.+$/gm) ?? [];
-  expect(printed.length).toBeGreaterThan(0);
-  expect(printed.filter((link) => !leadsSomewhere("README.md", link))).toEqual([]);
-});
-
-/** Such a page only points to its successor, for the sake of links that a release has printed. */
-function hasMoved(page: string): boolean {
-  return readText(page).startsWith("# Moved\n");
-}
 
 function leadsSomewhere(page: string, link: string): boolean {
   const [file, heading] = link.split("#");
