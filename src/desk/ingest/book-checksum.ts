@@ -1,4 +1,5 @@
-import { crc32 } from "../../core/crc32.ts";
+// oxlint-disable-next-line no-restricted-imports -- A checksum is a pure function, and does no I/O.
+import { crc32 } from "node:zlib";
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { Side } from "../../model/side.ts";

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
 import { assert } from "../../core/assert.ts";
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import { errorMessage, UserError } from "../../core/errors.ts";
 import { DatasetError } from "./dataset-error.ts";
 import { type DatasetHeader, datasetHeaderSchema, parseDatasetJson } from "./dataset-header.ts";

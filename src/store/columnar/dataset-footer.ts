@@ -1,4 +1,4 @@
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import { DatasetError } from "./dataset-error.ts";
 import { DatasetFile } from "./dataset-file.ts";
 import { type DatasetClosing, datasetClosingSchema, type DatasetHeader, parseDatasetJson } from "./dataset-header.ts";

@@ -1,4 +1,4 @@
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import { type ColumnArray, newColumn } from "./column.ts";
 import { blockBytes, type Encoding, isPossibleBlock, newColumnBlock } from "./column-codec.ts";
 import { decodeColumn } from "./column-decoder.ts";

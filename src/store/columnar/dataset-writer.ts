@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import { type ColumnArray, newColumn } from "./column.ts";
 import { encodeColumn, newColumnBlock } from "./column-codec.ts";
 import {

@@ -2,10 +2,10 @@ import { hash } from "node:crypto";
 
 import { expect, test } from "vitest";
 
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import { command, joinBytes, journalOf, readAll } from "../../testing/journal-samples.ts";
 import type { SampleEntry } from "../../testing/journal-samples.ts";
-import { MemorySource } from "./byte-source.ts";
+import { MemorySource } from "../../testing/memory-source.ts";
 import { EntryKind } from "./entry-kind.ts";
 import { JournalCorrupt } from "./journal-error.ts";
 import {

@@ -4,7 +4,7 @@
  *     file     16-byte file header, then segments
  *     segment  72-byte segment header, then 1 to `MAX_SEGMENT_PAYLOAD_BYTES` bytes of entries
  */
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 
 export const FORMAT_VERSION = 2;
 

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 
 import { assert } from "../../core/assert.ts";
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import { CommandWord } from "../../model/command.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
 import { EntryKind } from "./entry-kind.ts";

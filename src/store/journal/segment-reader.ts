@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 
-import { crc32c } from "../../core/crc32c.ts";
+import { crc32c } from "../crc32c.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { JournalCorrupt } from "./journal-error.ts";
 import {

@@ -1,6 +1,6 @@
+import { crc32 } from "node:zlib";
 import type { Exchange as Client, MarketInterface, Order, OrderBook, Trade } from "ccxt";
 import { z } from "zod";
-import { crc32 } from "../../../core/crc32.ts";
 import { UserError } from "../../../core/errors.ts";
 import type { BalanceMovement, ExchangeHoldings, ExchangeOrderRequest, OrderReference } from "../../connector.ts";
 import { decimalSum, nearestUnits } from "../../remote/exchange-amounts.ts";
@@ -93,7 +93,7 @@ function checksumOf({ asks, bids }: Pick<OrderBook, "asks" | "bids">, { info }: 
       text += `${nearestUnits(Number(priceDecimals), decimalOf(price))}${nearestUnits(Number(qtyDecimals), decimalOf(qty))}`;
     }
   }
-  return crc32(text) >>> 0;
+  return crc32(text);
 }
 
 /** Reads Kraken's own stream, of which ccxt drops client order ids and filled quantities. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 
-import { InvariantError } from "./assert.ts";
+import { InvariantError } from "../core/assert.ts";
 import { crc32c } from "./crc32c.ts";
 
 /** The definition, bit by bit: obviously right, and a hundred times slower. */
@@ -68,7 +68,7 @@ describe("crc32c", () => {
     }
   });
 
-  test("is right for more buffers than it caches, and for a buffer that grew", () => {
+  test("is right for views of several buffers, and for a buffer that grew", () => {
     const buffers = [pattern(64), pattern(65).subarray(1), pattern(200), pattern(96)];
     for (let round = 0; round < 3; round++) {
       for (const bytes of buffers) expect(crc32c(bytes)).toBe(naiveCrc32c(bytes));
@@ -87,22 +87,5 @@ describe("crc32c", () => {
     [0, 65],
   ])("refuses the range [%d, %d) of 64 bytes", (start, end) => {
     expect(() => crc32c(new Uint8Array(64), start, end)).toThrow(InvariantError);
-  });
-
-  test("allocates nothing per call while two buffers alternate", () => {
-    const turns = [pattern(128), pattern(128)];
-    // Few enough per round that its garbage, if any, rarely triggers a collection.
-    const calls = 2_000;
-    let sum = 0;
-    const grownBytes = Array.from({ length: 101 }, () => {
-      const before = process.memoryUsage().heapUsed;
-      for (let i = 0; i < calls; i++) sum = (sum + crc32c(turns[i & 1], i & 7, 100 + (i & 15), i)) | 0;
-      return process.memoryUsage().heapUsed - before;
-    });
-    expect(sum).not.toBe(0);
-    // The median, because a collection lowers one round and the compiler's own work raises the first ones.
-    const median = grownBytes.toSorted((a, b) => a - b)[50];
-    // One boxed number per call would be 16 bytes.
-    expect(median / calls).toBeLessThan(2);
   });
 });
