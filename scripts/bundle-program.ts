@@ -7,8 +7,8 @@ import { bindConstants } from "./bind-constants.ts";
 
 /** What is imported or started by its path: the package's modules, the command line, threads and child processes. */
 const ENTRIES = ["api/*.ts", "cli/{launch,main}.ts", "**/*-{main,thread,worker}.ts"];
-/** Packages of many files that most commands load. Those that sign and hash stay outside, where users can update them. */
-const BUNDLED = ["commander", "yaml", "zod"];
+/** Packages that most commands load. Those that sign and hash stay outside, where users can update them. */
+const BUNDLED = ["commander", "papaparse", "yaml", "zod"];
 /** Stands for the way from a file of the bundle to `dist/`, until that is known. */
 const TO_DIST = "<to dist>";
 

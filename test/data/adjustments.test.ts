@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
 import { type BarOptions, type Bars, openBars } from "../../src/data/bars.ts";
 import { cli, closesOf, daysCsv, fileOf, scratch, weekday } from "./files.ts";
-import { rulesOf } from "../../src/core/rules.ts";
 
 /** Three bonus shares for ten on the fourth day, and a dividend of 1 on the eighth. A holder gains nothing. */
 const RAW = [65, 65, 65, 50, 50, 50, 50, 49, 49, 49];
@@ -55,9 +54,8 @@ test("a factor is not applied to prices that allow for it, nor a flag or a signa
   expect(signal.assumptions.join()).toContain("factor does not change as splits and dividends would");
 });
 
-test("the previous close of a future, and that of the first rules, adjusts nothing", async () => {
+test("the previous close of a future adjusts nothing", async () => {
   expect(rounded(await open(RAW, { pre_close: PREVIOUS }, { symbol: "ESH24" }))).toEqual(RAW);
-  expect(rounded(await open(RAW, { pre_close: PREVIOUS }, { rules: rulesOf({ rules: 1 }) }))).toEqual(RAW);
 });
 
 test("a written dividend stays money, and only the rest of a restated close becomes shares", async () => {

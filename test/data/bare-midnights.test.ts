@@ -56,19 +56,18 @@ test("a midnight may have a zone, except in known_at", async () => {
   expect(await movedRows(csvOf(among("2024-01-04T00:00:00Z"), "known_at"))).toBe(0);
 });
 
-test("a backtest shows such a text at the day's end and says so, unless it follows earlier rules", async () => {
-  const shownAt = async (options: { rules?: string } = {}): Promise<[number, boolean]> => {
+test("a backtest shows such a text at the day's end and says so", async () => {
+  const shownAt = async (): Promise<[number, boolean]> => {
     let hour = NaN;
     const strategy = defineAgent(({ indicators }) => {
       const news = indicators.texts("headline");
       return { onBar: (_, bar) => void (news.last(9).length === 2 && (hour ||= (bar.closeMs - START_MS) / HOUR_MS)) };
     });
     const files = { data: fileOf(hoursCsv(every(60, 1))), extraData: fileOf(csvOf([10.51, 24, 131.2].map(wall))) };
-    const { findings } = await backtest({ strategy, ...files, bars: {}, check: false, ...options });
+    const { findings } = await backtest({ strategy, ...files, bars: {}, check: false });
     return [hour, findings.some(({ sentence }) => sentence.includes(SAID))];
   };
   expect(await shownAt()).toEqual([48, true]);
-  expect(await shownAt({ rules: "0.3.0" })).toEqual([24, false]);
 });
 
 test("a desk reads a long file's first such midnight as a backtest does", async () => {

@@ -46,10 +46,9 @@ test("the file's name and a program's rows tell too", async () => {
   await expect(run({ BTCUSDT: rows } as never)).rejects.toThrow(REFUSAL);
 });
 
-test("a named side or earlier rules make trades of them, and a folder's are passed over", async () => {
+test("a named side makes trades of them, and a folder's are passed over", async () => {
   const updates = table("side", ["a", "b"]);
   expect((await run(fileOf(updates), { columns: { side: "side" } })).bars).toBeGreaterThan(0);
-  expect((await run(fileOf(updates), { rules: "0.3.0" })).bars).toBeGreaterThan(0);
   const { findings } = await run(folderOf({ "AAA.csv": hoursCsv([0, 1, 2]), "BBB.csv": updates }));
   expect(JSON.stringify(findings)).toContain(REFUSAL);
 });

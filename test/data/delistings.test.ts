@@ -92,11 +92,6 @@ test("a period that ends earlier is clean, and one that begins later is refused"
   await expect(run({ data: fileOf(DELISTED), from: "2024-01-07" })).rejects.toThrow("when it was delisted");
 });
 
-test("earlier rules hold the position to the end", async () => {
-  const result = await run({ data: fileOf(DELISTED), rules: "no-settled-contracts" });
-  expect([result.trades.length, said(result)]).toEqual([0, CLEAN]);
-});
-
 test("an import names the delisting, and keeps all rows", async () => {
   const out = join(scratch(), "FTTUSDT.parquet");
   expect((await cli("data", "import", fileOf(DELISTED), "--out", out)).stdout).toContain("defect: 1 delisting");

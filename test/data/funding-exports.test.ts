@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 
-import { rulesOf } from "../../src/core/rules.ts";
 import { openBars, openFunding } from "../../src/data/bars.ts";
 import { cli, fileOf, folderOf, scratch } from "./files.ts";
 import { CLEAN, csv, FLAT_CANDLES, HOUR_MS, iso, NEW_YEAR_MS, type Options, run, said, timesMs } from "./perpetuals.ts";
@@ -140,10 +139,9 @@ describe("zones", () => {
     expect(costs).toEqual((await run({ funding: fileOf(plain()) })).costs);
   });
 
-  test("candles follow their header too, but not under earlier rules", async () => {
+  test("candles follow their header too", async () => {
     const file = fileOf(table("Time(UTC+8),open,high,low,close", (ms) => [wall(ms, 8), 1, 1, 1, 1], HOURS));
     expect((await openBars(file)).firstMs).toBe(NEW_YEAR_MS);
-    expect((await openBars(file, { rules: rulesOf({ rules: "0.3.0" }) })).firstMs).toBe(NEW_YEAR_MS + 8 * HOUR_MS);
   });
 });
 

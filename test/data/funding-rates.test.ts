@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 
-import { rulesOf } from "../../src/core/rules.ts";
 import { openFunding, openSeries } from "../../src/data/bars.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { cli, fileOf, folderOf, HEADER, scratch } from "./files.ts";
@@ -152,7 +151,6 @@ describe("forms", () => {
   test("options for rates that nothing reads are not ignored", async () => {
     expect(said(await run({ fundingUnit: "bps" }))).toContain("there are none: give --funding");
     await expect(run({ columns: { rate: "volume" } })).rejects.toThrow("--funding-columns names");
-    await expect(pay(PLAIN, { fundingUnit: "bps", rules: "0.3.0" })).rejects.toThrow("without the rule checked-rates");
   });
 
   test("candles are no rates", () => expect(pay(FLAT_CANDLES)).rejects.toThrow("holds candles, expected a time and"));
@@ -184,11 +182,6 @@ describe("the unit", () => {
     const funding = join(scratch(), "rates.parquet");
     await cli("data", "import", fileOf(inPercent), "--funding-unit", "fraction", "--out", funding);
     expect(said(await run({ funding }))).toContain(CLEAN);
-  });
-
-  test("earlier rules read the header as they did", async () => {
-    const rates = inPercent.replace("rate", "rate (%)");
-    expect(await pay(rates, { rules: "no-checked-rates" })).toEqual({ paid: 333.5, text: CLEAN });
   });
 });
 
@@ -375,9 +368,8 @@ for (const file of [
   "market/candles/BTCUSDT_perp_funding_8h_2021-05-01_2026-04-30.csv.gz",
 ])
   describeWithRecording(file, file, (path) => {
-    test("real rates have no defect, and are those that earlier rules read", async () => {
-      const { timeMs, rate } = await openFunding(path, { rules: rulesOf({ rules: "0.3.0" }) });
-      expect(await openFunding(path)).toEqual({ timeMs, rate, defects: [], assumptions: [] });
+    test("real rates have no defect", async () => {
+      expect(await openFunding(path)).toMatchObject({ defects: [], assumptions: [] });
       expect((await openSeries([path], {})).defects).toEqual([]);
     });
   });

@@ -51,7 +51,7 @@ const TEXTS = [
 ];
 
 test.each(TEXTS)("%j gives the same two days, also packed and in UTF-16", async (text) => {
-  for (const content of [text, gzipSync(text), Buffer.from(text, "utf16le")])
+  for (const content of [text, gzipSync(text), Buffer.from(`\uFEFF${text}`, "utf16le")])
     expect(await moodsOf(fileOf(content))).toEqual(TWO_DAYS);
 });
 

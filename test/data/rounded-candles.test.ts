@@ -19,15 +19,11 @@ async function run(prices: readonly (number | string)[], options: Partial<Backte
   return { seen, said, prices: fills.map(({ price }) => price) };
 }
 
-test("a stop fires on a day whose opening is a cent above its high, except by the earlier rule", async () => {
+test("a stop fires on a day whose opening is a cent above its high", async () => {
   const prices = [100, 100, "100.51,100.5,85,99", 100];
   expect(await run(prices)).toMatchObject({
     prices: [100, 90],
     said: [expect.stringMatching(/^note: 1 candle, widened .* at line 4: open 100.51, high 100.5, low 85, close 99/)],
-  });
-  expect(await run(prices, { rules: "0.2.0" })).toMatchObject({
-    prices: [100],
-    said: [expect.stringMatching(/^warning: 1 impossible bar/)],
   });
 });
 

@@ -5,7 +5,6 @@ import type { SeriesTerms } from "../../src/data/bar-types.ts";
 import { type Bars, openBars } from "../../src/data/bars.ts";
 import { resample } from "../../src/data/series/resample.ts";
 import { cli, closesOf, daysCsv, fileOf, rowsOf, scratch, weekday } from "./files.ts";
-import { rulesOf } from "../../src/core/rules.ts";
 
 const [RAW, SPLIT, ADJUSTED] = [
   [400, 100, 99],
@@ -97,25 +96,14 @@ test.each<SeriesTerms>([{ realJumps: [weekday(1)] }, { splits: STATED.splits }, 
 );
 
 test.each([
-  [[133.520004, 128.889999], "0.01", "0.000001"],
-  [[133.52, 128.89].map((price) => Math.fround(price)), "0.01", "0.0000001"],
-  [[119, 0.00000112], "0.00000001", "0.0000001"],
-  [[0.000764, 100_000], "0.000001", "0.0001"],
-  [[1.10001, 1.09999], "0.00001", "0.00001"],
-  [[100 / 3, 100 / 7], "0.0000001", "0.0000001"],
-])("the tick of %j is %s, and was %s", async (prices, tick, legacy) => {
-  const path = fileOf(daysCsv(prices));
-  expect([
-    (await openBars(path)).tick,
-    (await openBars(path, { rules: rulesOf({ legacyInstruments: true }) })).tick,
-  ]).toEqual([tick, legacy]);
-});
-
-test("an old backtest gets the rows that it had", async () => {
-  const closes = async (text: string): Promise<number[]> =>
-    closesOf(await openBars(fileOf(text), { rules: rulesOf({ legacyInstruments: true }) }));
-  expect(await closes(daysCsv(RAW, VANTAGE))).toEqual(ADJUSTED);
-  expect(await closes(daysCsv([18, -37, 10]))).toEqual([18, 10]);
+  [[133.520004, 128.889999], "0.01"],
+  [[133.52, 128.89].map((price) => Math.fround(price)), "0.01"],
+  [[119, 0.00000112], "0.00000001"],
+  [[0.000764, 100_000], "0.000001"],
+  [[1.10001, 1.09999], "0.00001"],
+  [[100 / 3, 100 / 7], "0.0000001"],
+])("the tick of %j is %s", async (prices, tick) => {
+  expect((await openBars(fileOf(daysCsv(prices)))).tick).toBe(tick);
 });
 
 test.each([

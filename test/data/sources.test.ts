@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
-import { rulesOf } from "../../src/core/rules.ts";
 import { type BarOptions, openBars } from "../../src/data/bars.ts";
 import { isGuess } from "../../src/data/columns/source-conventions.ts";
 import { openUniverse } from "../../src/data/folders/universe.ts";
@@ -64,9 +63,13 @@ test.each([
   ["GBK", "c8d5c6da2cbfaac5cc2cd7eeb8df2cd7eeb5cd2ccad5c5cc2cb3c9bdbbc1bf"],
   ["Shift JIS", "93fa95742c8e6e926c2c8d82926c2c88c0926c2c8f49926c2c8f6f97888d82"],
   ["Windows-1252", Buffer.from("Data,Abertura,Máxima,Mínima,Último,Vol.", "latin1").toString("hex")],
-])("reads a header in %s", async (_, header) => {
+  ["Windows-1252, with one accent", Buffer.from("Datum,Eröffnung,Hoch,Tief,Schluss,Volumen", "latin1").toString("hex")],
+  ["Windows-1251", "c4e0f2e02ccef2eaf02ccce0eaf12ccce8ed2cc7e0eaf02ccee1fab8ec"],
+])("a header in %s is refused with the advice to save it as UTF-8", async (_, header) => {
   const rows = Buffer.from(`\n${twice("", `2024-01-#,${ROW}`)}`);
-  await expectCandles(fileOf(Buffer.concat([Buffer.from(header, "hex"), rows])), "00:00");
+  await expect(openBars(fileOf(Buffer.concat([Buffer.from(header, "hex"), rows])))).rejects.toThrow(
+    "save the file as UTF-8",
+  );
 });
 
 test.each([
@@ -205,16 +208,11 @@ test.each([
   expect(bars.assumptions.filter(isGuess).join("\n")).toMatch(note);
 });
 
-test("options overrule each guess, and the first rules read as they did", async () => {
+test("options overrule each guess", async () => {
   const ninja = fileOf(twice("", "20240116 14#00;20;24.5;19;23;5000"), "ES 03-24.Last.txt");
   await expectCandles(ninja, "20:16", { stamps: "open", timeZone: "America/Chicago" });
-  expect(await openBars(ninja, { rules: rulesOf({ rules: 1 }) })).toMatchObject({
-    symbol: "ES 03-24.Last",
-    firstMs: Date.parse("2024-01-16T19:16Z"),
-  });
   const lean = fileOf(twice("", "202401# 00:00,200000,245000,190000,230000,5000"));
   expect(closesOf(await openBars(lean, { priceScale: 1 }))).toEqual([230_000, 230_000]);
-  expect(closesOf(await openBars(lean, { rules: rulesOf({ rules: 1 }) }))).toEqual([230_000, 230_000]);
   const { stdout } = await cli("data", "inspect", lean, "--price-scale", "0.01", "--time-zone", "UTC");
   expect(stdout).toContain("2 candles");
   expect(stdout).not.toContain("LEAN");
@@ -231,9 +229,8 @@ test.each([
   ["sz.000001", { currency: "CNY" }],
   ["@ES", { multiplier: "50" }],
   ["YMH24", { multiplier: "5" }],
-])("the name %s tells %j, but not to a stored backtest", (symbol, told) => {
-  expect(describedInBacktest(symbol, false, rulesOf({}))).toMatchObject(told);
-  expect(describedInBacktest(symbol, false, rulesOf({ rules: 1 }))).toEqual({});
+])("the name %s tells %j", (symbol, told) => {
+  expect(describedInBacktest(symbol, false)).toMatchObject(told);
 });
 
 test("no volume costs a price", async () => {

@@ -7,7 +7,6 @@ import { openBars } from "../../src/data/bars.ts";
 import { openUniverse } from "../../src/data/folders/universe.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { cli, closesOf, fileOf, folderOf, HEADER, hoursCsv, scratch, START_MS } from "./files.ts";
-import { rulesOf } from "../../src/core/rules.ts";
 
 const MARKS = ["", "_", "/"];
 
@@ -82,17 +81,15 @@ test("--symbol chooses files and rows by any spelling, and keeps spot and perpet
 test("files that spell a pair differently are joined", async () => {
   const folder = folderOf({ "BTC_USDT.csv": hoursCsv([0, 1]), "BTCUSDT.csv": hoursCsv([2, 3]) });
   expect((await openUniverse([folder])).series).toMatchObject([{ count: 4 }]);
-  expect((await openUniverse([folder], { rules: rulesOf({ rules: 1 }) })).series).toHaveLength(2);
 });
 
-test("what is stated under another spelling shapes the reading, and is not used by the first rules", async () => {
+test("what is stated under another spelling shapes the reading", async () => {
   const data = fileOf(hoursCsv([0, 1, 24, 25, 26]), "BTC_USDT.csv");
   const agent = (): object => ({ onBar: () => undefined });
   const { from } = await backtest({ strategy: agent, data, instruments: { BTCUSDT: { firstDay: "2024-01-17" } } });
   expect(from).toMatch(/^2024-01-17/);
   const options = { agent, bars: await openBars(data), instruments: [{ BTCUSDT: { lot: 7 } }] };
   expect(runBacktest(options).instruments[0].lot).toBe("7");
-  expect(runBacktest({ ...options, rules: 1 }).instruments[0].lot).not.toBe("7");
 });
 
 test("funding files are found by any spelling", async () => {

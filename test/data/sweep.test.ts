@@ -119,6 +119,4 @@ export default ({ market, indicators, parameters: { look } }) => {
   const again = await run(agent, line);
   expect(again.cached).toBe(2);
   expect(readFileSync(join(again.run, "sweep.json"), "utf8")).toMatch(warning);
-  const earlier = await run(agent, `${line} --rules 1`);
-  expect(readFileSync(join(earlier.run, "sweep.json"), "utf8")).toContain("1 of 2 variants had too little history");
 });

@@ -8,7 +8,6 @@ import { parseColumns } from "../../src/data/columns/named-columns.ts";
 import { openUniverse } from "../../src/data/folders/universe.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { cli, closesOf, daysCsv, fileOf, folderOf, rowsOf, scratch, weekday } from "./files.ts";
-import { rulesOf } from "../../src/core/rules.ts";
 
 const [MON, TUE, WED] = [0, 1, 2].map((day) => weekday(day));
 const TWO = { AAA: [10, 11, 12], LOW: [50, 51] };
@@ -157,12 +156,11 @@ test.each([
   expect(said.includes("Files were joined")).toBe(symbols.length === 1);
 });
 
-test("joins two symbols only when told to, or for an old backtest", async () => {
+test("joins two symbols only when told to", async () => {
   const folder = folderOf({ "OLD.csv": daysCsv([10, 10]), "NEW.csv": daysCsv([11, 11], {}, 2) });
   expect((await read(folder)).said).toContain("NEW begins after OLD ends");
   const termsOf: BarOptions["termsOf"] = (symbol) => (symbol === "NEW" ? { formerly: ["OLD"] } : {});
-  for (const options of [{ termsOf }, { rules: rulesOf({ legacyInstruments: true }) }])
-    expect((await read(folder, options)).closes).toEqual({ NEW: [10, 10, 11, 11] });
+  expect((await read(folder, { termsOf })).closes).toEqual({ NEW: [10, 10, 11, 11] });
   expect((await read(folder, { symbol: "OLD" })).closes).toEqual({ OLD: [10, 10] });
 });
 

@@ -43,7 +43,7 @@ test.each<[string, (text: string) => string | Buffer]>([
   ["UTF-8 with a mark and CRLF", (text) => `\uFEFF${text.replaceAll("\n", "\r\n")}`],
   ["CR alone", (text) => text.replaceAll("\n", "\r")],
   ["UTF-16LE", (text) => Buffer.from(`\uFEFF${text}`, "utf16le")],
-  ["UTF-16BE without a mark", (text) => Buffer.from(text, "utf16le").swap16()],
+  ["UTF-16BE", (text) => Buffer.from(`\uFEFF${text}`, "utf16le").swap16()],
 ])("scenarios and fault scripts read the same in %s", (_, encode) => {
   expect(readScenario(saved(encode(readFileSync(ROUTED, "utf8"))), undefined)).toEqual(routed);
   const faults = readFaultScript(saved(encode("# two\ncut newYork miami at 1s\nheal at 2s\n")), routed);

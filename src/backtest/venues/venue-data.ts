@@ -152,7 +152,7 @@ function filesByVenue(
   const venues = [...byVenue.keys()];
   for (const [at, { venue: stated, isFunding }] of tags.entries()) {
     if (isFunding !== true) continue;
-    const rates = fundingFiles(paths[at], options).filter((file) => downloadOf(file)?.isFunding !== false);
+    const rates = fundingFiles(paths[at]).filter((file) => downloadOf(file)?.isFunding !== false);
     if (rates.length === 0) throw new UserError(`--funding: expected funding rates in ${paths[at]}, found only prices`);
     for (const file of rates) {
       const venue = stated ?? payingVenueOf(file, venues);

@@ -53,10 +53,7 @@ export function namedColumns(
   const plain = (name: string): string => name.normalize().trim().toLowerCase();
   return Object.fromEntries(
     Object.entries(columns).map(([role, name]) => {
-      // A file in a Windows code page has lost its accents.
-      const found = names.findIndex((each) =>
-        [plain(name), plain(name).replaceAll(/[^ -~]/g, "\uFFFD")].includes(plain(each)),
-      );
+      const found = names.findIndex((each) => plain(each) === plain(name));
       const index = found < 0 && /^\d+$/.test(name) ? Number(name) - 1 : found;
       if (index >= 0 && index < width) return [roleOf(role, flag), index];
       const choices = names.length === 0 ? "" : `one of ${printable(names.slice(0, 20).join(", "))}, or `;

@@ -1,9 +1,9 @@
 import { UserError } from "../../core/errors.ts";
 import type { Dialect } from "../../store/import/delimited-text.ts";
-import { LineReader } from "../../store/import/line-reader.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import { dataFields } from "../../store/import/table-layout.ts";
 import type { BarOptions } from "../bar-types.ts";
+import { searchRows } from "./data-rows.ts";
 import { DECIMAL_MARKS, decimalMarkShown, TWO_WAY_NUMBER } from "./field-text.ts";
 import { isForeignWord } from "../columns/header-words.ts";
 import type { TextTable } from "./text-table.ts";
@@ -13,7 +13,7 @@ type Mark = "." | ",";
 /** By so many prices one mark must lead, so that a damaged field decides nothing. */
 const LEAD_ENOUGH = 4;
 
-export interface SettledMark extends Pick<Dialect, "decimalMark"> {
+interface SettledMark extends Pick<Dialect, "decimalMark"> {
   readonly note?: string;
 }
 
@@ -27,15 +27,10 @@ export async function settleDecimalMark(table: TextTable, options: BarOptions): 
   const signs = new MarkSigns(table);
   head.some((text, index) => signs.add(text, index + 1));
   const isInDoubt = signs.doubt !== undefined && (signs.doubt.mayGroup || signs.ofOthers() === ",");
-  if (isInDoubt && signs.ofPrices() === undefined) {
-    const lines = new LineReader(source, { signal: options.signal });
-    try {
-      for (let line = await lines.next(); line !== undefined; line = lines.take() ?? (await lines.next()))
-        if (line.number > head.length && signs.add(line.text, line.number)) break;
-    } finally {
-      await lines.close();
-    }
-  }
+  if (isInDoubt && signs.ofPrices() === undefined)
+    await searchRows(table, (row) => row.number > head.length && signs.add(row.text, row.number), {
+      signal: options.signal,
+    });
   const certain = signs.ofPrices() ?? stated;
   if (certain !== undefined || signs.doubt === undefined)
     return { decimalMark: certain ?? layout.decimalMark ?? signs.ofOthers() };

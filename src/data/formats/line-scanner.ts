@@ -40,6 +40,8 @@ export class LineScanner {
   /** Of the last line. */
   symbol = "";
   qualifier = "";
+  /** Whether the text has shown a quotation mark. Until then, the columns after the last one needed are not looked at. */
+  #expectsQuotes = false;
   readonly #actions: Int8Array;
   readonly #separator: number;
   readonly #decimalMark: number;
@@ -64,6 +66,10 @@ export class LineScanner {
     this.#row = row;
   }
 
+  expectQuotes(): void {
+    this.#expectsQuotes = true;
+  }
+
   /**
    * @param end of the line. A line end or nothing must follow, which stops the loops over digits.
    * @returns whether the row now holds the line
@@ -74,7 +80,8 @@ export class LineScanner {
     const row = this.#row;
     this.#clockMs = 0;
     this.offsetMs = NaN;
-    for (let column = 0, at = start; column < actions.length; column++, at++) {
+    let at = start;
+    for (let column = 0; column < actions.length; column++, at++) {
       const action = actions[column];
       const isQuoted = bytes[at] === Char.quote;
       const from = isQuoted ? at + 1 : at;
@@ -90,6 +97,8 @@ export class LineScanner {
       if (isQuoted && ++at !== end && bytes[at] !== separator) return false;
       if (at > end) return false;
     }
+    // A later column may open a quotation that goes on in the next line.
+    if (this.#expectsQuotes && hasOddQuotes(bytes, at, end)) return false;
     row[Slot.time] += this.#clockMs;
     return !Number.isNaN(row[Slot.time]);
   }
@@ -171,6 +180,12 @@ export class LineScanner {
     }
     row[Slot.time] = dateMs + ms;
   }
+}
+
+function hasOddQuotes(bytes: Buffer, from: number, to: number): boolean {
+  let isOdd = false;
+  for (let at = from; at < to; at++) if (bytes[at] === Char.quote) isOdd = !isOdd;
+  return isOdd;
 }
 
 function longNumber(bytes: Buffer, from: number, to: number): number {

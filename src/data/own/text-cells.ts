@@ -1,15 +1,17 @@
+import { isUtf8 } from "node:buffer";
 import { UserError } from "../../core/errors.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
-import { detectDialect, FIELDS_MAX, splitFields } from "../../store/import/delimited-text.ts";
+import { detectDialect, FIELDS_MAX, SEPARATORS, splitRow } from "../../store/import/delimited-text.ts";
 import { HEAD_LINES_MAX, type TextSource, transcoder } from "../../store/import/line-reader.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
+import { rowAt, UNCLOSED_QUOTE } from "../../store/import/row-joiner.ts";
+import { decoderFor, isGarbled, UTF8_ADVICE } from "../../store/text-encoding.ts";
 import type { OpenTable } from "./cells.ts";
 import { isTextName, rolesOf } from "./column-roles.ts";
 import { readJsonCells } from "./object-cells.ts";
 import { isStampLike } from "./stamps.ts";
 import { checkTableSize, rowsMaxOf } from "./table-limits.ts";
 
-const SEPARATORS = ["\t", ";", "|", ",", " "];
 const NO_DATA = /^(?:[\s,;|]*$|#(?!N\/A|[,;\t|]))/;
 const COMPACT_TIME = /^\d{8}T\d{6}$/;
 const HASHTAG = /^#\S/;
@@ -20,14 +22,15 @@ export class NoTable extends UserError {}
 /** Reads delimited text or JSON. In a followed text, what comes after the last line end waits. @throws {UserError} */
 export async function readTextCells(source: TextSource, open: OpenTable, isFollowed: boolean): Promise<void> {
   const { place } = source;
-  const text = await textOf(source);
+  const { text, hasBadBytes } = await textOf(source, isFollowed);
   const finished = isFollowed ? text.slice(0, Math.max(0, text.lastIndexOf("\n"))) : text;
-  if (/^\s*[[{]/.test(text)) return readJsonCells({ place, text, finished }, open);
+  if (/^\s*[[{]/.test(text))
+    return readJsonCells({ place, text, finished }, (table) => open({ ...table, hasBadBytes }));
   const head = finished.split("\n", HEAD_LINES_MAX);
   if (isFollowed && hasNoData(head) && hasNoData(finished.split("\n"))) return;
 
   const { headerAt, separator } = findHeader(head, place);
-  const names = splitFields(head[headerAt], { separator });
+  const names = splitRow(head[headerAt], { separator }).fields;
   if (names.length >= FIELDS_MAX)
     throw new UserError(`${place}: has ${FIELDS_MAX} columns or more: save it as Parquet`);
   const rowsMax = rowsMaxOf(names.length);
@@ -38,10 +41,10 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
 
   const lines = finished.split("\n");
   const dialect = { separator, decimalMark: decimalMarkOf(lines, separator) };
-  const addRow = open({ place, names, dialect, unit: "line" });
+  const addRow = open({ place, names, dialect, unit: "line", hasBadBytes });
   const { time } = rolesOf(names, []);
   const hasTime = (line: string): boolean => {
-    const field = splitFields(line, dialect)[Math.max(0, time)] ?? "";
+    const field = splitRow(line, dialect).fields[Math.max(0, time)] ?? "";
     return isStampLike(field) || COMPACT_TIME.test(field);
   };
   const beginsWithText = isTextName(names[0]);
@@ -51,19 +54,12 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     const isBlankOrComment = NO_DATA.test(line) && !(beginsWithText && HASHTAG.test(line) && hasTime(line));
     // Files that were joined repeat their header.
     if (isBlankOrComment || line.trim() === header) continue;
-    const last = lastLineOfRow(lines, at, separator);
+    const row = rowAt(lines, at, dialect);
     // A row that is still being written has no rows after it.
-    if (last === lines.length && isFollowed && !lines.slice(at + 1).some((each) => hasTime(each))) return;
-    if (last === lines.length) throw new UserError(`${place}: line ${at + 1}: a quotation mark is not closed`);
-    const row =
-      last === at
-        ? line
-        : lines
-            .slice(at, last + 1)
-            .join("\n")
-            .replaceAll("\r\n", "\n");
-    addRow(splitFields(row, dialect), at + 1);
-    at = last;
+    if (row === undefined && isFollowed && !lines.slice(at + 1).some((each) => hasTime(each))) return;
+    if (row === undefined) throw new UserError(`${place}: line ${at + 1}: ${UNCLOSED_QUOTE}`);
+    addRow(row.fields, at + 1);
+    at = row.last;
   }
 }
 
@@ -84,7 +80,7 @@ function rowsAtLeast(
   rowsMax: number,
 ): number {
   let rows = 0;
-  let isQuoted = false;
+  let isQuoted: boolean = false;
   for (let at = 0, start = 0; start < text.length && rows <= rowsMax; at++) {
     const lineEnd = text.indexOf("\n", start);
     const line = text.slice(start, lineEnd < 0 ? text.length : lineEnd);
@@ -93,12 +89,12 @@ function rowsAtLeast(
       if (at <= headerAt || (NO_DATA.test(line) && !HASHTAG.test(line)) || line.trim() === header) continue;
       if (/\d/.test(line) && !NO_DATA.test(line)) rows++;
     }
-    isQuoted = endsInQuotes(line, separator, isQuoted);
+    if (line.includes('"')) isQuoted = splitRow(isQuoted ? `"${line}` : line, { separator }).quotes === "open";
   }
   return rows;
 }
 
-async function textOf(source: TextSource): Promise<string> {
+async function textOf(source: TextSource, isFollowed: boolean): Promise<{ text: string; hasBadBytes: boolean }> {
   const pieces = source.pieces({});
   const parts: Buffer[] = [];
   let bytes = 0;
@@ -117,7 +113,10 @@ async function textOf(source: TextSource): Promise<string> {
     await pieces.return(undefined);
   }
   const content = Buffer.concat(parts);
-  return transcoder(content)(content).toString().replaceAll("\uFEFF", "");
+  const text = transcoder(content)(content).toString().replaceAll("\uFEFF", "");
+  // A file that is being written may end within a character.
+  const wholeLines = content.subarray(0, isFollowed ? content.lastIndexOf("\n") + 1 : content.length);
+  return { text, hasBadBytes: decoderFor(content).encoding === "utf-8" && !isUtf8(wholeLines) };
 }
 
 /** The header stands above the first row with a time. Failing that, it is the first line that names a time. */
@@ -126,7 +125,7 @@ function findHeader(lines: readonly string[], place: string): { headerAt: number
   let named: ReturnType<typeof findHeader> | undefined;
   for (const [rank, headerAt] of filled.entries()) {
     for (const separator of SEPARATORS) {
-      const names = splitFields(lines[headerAt], { separator });
+      const names = splitRow(lines[headerAt], { separator }).fields;
       if (names.length < 2 || (separator === " " && /[\t;|,]/.test(lines[headerAt]))) continue;
       const firstRow = rank + 1 < filled.length ? fieldsOfRow(lines, filled[rank + 1], separator) : [];
       const { time } = rolesOf(names, firstRow);
@@ -138,12 +137,13 @@ function findHeader(lines: readonly string[], place: string): { headerAt: number
     }
   }
   if (named !== undefined) return named;
-  const found = excerpt((lines[filled[0]] ?? "").trim());
+  const first = (lines[filled[0]] ?? "").trim();
+  const found = excerpt(first) + (isGarbled(first) ? `: ${UTF8_ADVICE}` : "");
   throw new NoTable(`${place}: expected a header with a time and a value, such as "date,mood", found ${found}`);
 }
 
 function fieldsOfRow(lines: readonly string[], first: number, separator: string): string[] {
-  return splitFields(lines.slice(first, lastLineOfRow(lines, first, separator) + 1).join("\n"), { separator });
+  return (rowAt(lines, first, { separator }) ?? splitRow(lines[first], { separator })).fields;
 }
 
 function decimalMarkOf(lines: readonly string[], separator: string): "." | "," | undefined {
@@ -152,36 +152,8 @@ function decimalMarkOf(lines: readonly string[], separator: string): "." | "," |
   for (let at = 0; at < lines.length; at += HEAD_LINES_MAX) {
     const block = lines.slice(at, at + HEAD_LINES_MAX);
     if (!block.some((line) => mayShowMark.test(line))) continue;
-    // `detectDialect` needs three columns.
-    const rows = block.map((line) => `${splitFields(line, { separator }).join("\t")}\t\t`);
-    const { decimalMark } = detectDialect(rows);
+    const { decimalMark } = detectDialect(block, separator);
     if (decimalMark !== undefined) return decimalMark;
   }
   return undefined;
-}
-
-/** A quoted headline may span lines. @returns the number of lines if its quotation mark is never closed */
-function lastLineOfRow(lines: readonly string[], first: number, separator: string): number {
-  let isQuoted = false;
-  for (let at = first; at < lines.length; at++) {
-    isQuoted = endsInQuotes(lines[at], separator, isQuoted);
-    if (!isQuoted) return at;
-  }
-  return lines.length;
-}
-
-/** A field with an odd number of quotation marks closes a quotation, or opens one if it begins with the mark. */
-function endsInQuotes(line: string, separator: string, beginsInQuotes: boolean): boolean {
-  let isQuoted = beginsInQuotes;
-  for (let first = line.indexOf('"'); first >= 0;) {
-    const separatorAt = line.indexOf(separator, first);
-    const fieldEnd = separatorAt < 0 ? line.length : separatorAt;
-    let quotes = 0;
-    let next = first;
-    for (; next >= 0 && next < fieldEnd; next = line.indexOf('"', next + 1)) quotes++;
-    if (quotes % 2 === 1)
-      isQuoted = !isQuoted && line.slice(line.lastIndexOf(separator, first) + 1, first).trim() === "";
-    first = next;
-  }
-  return isQuoted;
 }

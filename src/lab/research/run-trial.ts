@@ -100,9 +100,7 @@ export function barsBefore(source: SpooledBars["source"], cutMs: number): Bars[]
     assumptions: [],
   };
   const [chunks, allChunks] = [chunksFrom(facts.firstMs), chunksFrom(-Infinity)];
-  return [
-    { ...facts, ...extent, ...gridsOf(allChunks, {}), ...known, chunks, allChunks, source: { ...source, cutMs } },
-  ];
+  return [{ ...facts, ...extent, ...gridsOf(allChunks), ...known, chunks, allChunks, source: { ...source, cutMs } }];
 }
 
 function fundingBefore({ timeMs, rate, parts }: Funding, cutMs: number): Funding {

@@ -1,14 +1,15 @@
 import { boundedFile, TooLarge } from "../../store/bounded-read.ts";
+import { decoderFor, UTF8_ADVICE } from "../../store/text-encoding.ts";
 
 /**
- * Reads a text as editors save it: UTF-8 or UTF-16, with or without a byte-order mark, with any line ends.
+ * Reads a text as editors save it: UTF-8, or UTF-16 with a byte-order mark, with any line ends.
  * @returns the text, its lines ending in `\n`
  * @throws {Error} if it cannot be read, is too long, or is no text
  */
 export function readText(file: string, charsMax: number): string {
   const bytes = readBytes(file, charsMax);
-  const text = new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(/\r\n?/g, "\n");
-  if (text.includes("\0")) throw new Error("expected a text in UTF-8 or UTF-16, found binary data or UTF-32");
+  const text = decoderFor(bytes).decode(bytes).replaceAll(/\r\n?/g, "\n");
+  if (text.includes("\0")) throw new Error(`expected a text, found binary data or another encoding: ${UTF8_ADVICE}`);
   if (text.length > charsMax) throw new Error(`expected at most ${charsMax} characters, found ${text.length}`);
   return text;
 }
@@ -22,10 +23,4 @@ function readBytes(file: string, charsMax: number): Buffer {
     const found = error.found === "more" ? "more" : `${error.found} bytes`;
     throw new Error(`expected at most ${charsMax} characters, found ${found}`, { cause: error });
   }
-}
-
-/** Without a mark, the zero byte of an ASCII character gives UTF-16 away. */
-function encodingOf([first, second]: Buffer): string {
-  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
-  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
 }

@@ -1,3 +1,4 @@
+import Papa from "papaparse";
 import { isDecimalText } from "../../core/decimal.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 
@@ -10,22 +11,37 @@ export interface Dialect {
 
 /** Fields of a line that are read; LOBSTER's widest book has 4,000. */
 export const FIELDS_MAX = 5_000;
-const NUMBER_CHARS_MAX = 64;
 /** The comma comes late, because tables with other separators may have decimal commas. */
-const SEPARATORS = ["\t", ";", "|", ",", " "];
+export const SEPARATORS = ["\t", ";", "|", ",", " "] as const;
+const NUMBER_CHARS_MAX = 64;
 const GROUPED = {
   ".": /^[-+]?[1-9]\d{0,2}(?:[,'’\s]\d{3})+(?:\.\d+)?$/,
   ",": /^[-+]?[1-9]\d{0,2}(?:[.'’\s]\d{3})+(?:,\d+)?$/,
 } as const;
+const PARSERS = new Map<string, Papa.Parser>(
+  SEPARATORS.map((delimiter) => [delimiter, new Papa.Parser({ delimiter, newline: "\n" })]),
+);
+/** Spaces between a separator and a quoted field, as in `1, "a, b"`. Within a field, quotation marks come in pairs. */
+const SPACES_BEFORE_QUOTE = /(^|[\t;|,]) +(?=(?:"")*"(?!")|""(?:[\t;|,]|$))/g;
 
-/** Finds the separator and the decimal mark of a table from its first lines. */
-export function detectDialect(head: readonly string[]): Dialect {
-  const counts = SEPARATORS.map((mark) => head.filter((line) => line.split(mark, 3).length === 3).length);
+/**
+ * The separator that cuts most of a table's first lines into `fieldsMin` fields or more.
+ * Papa Parse's own guess sees only ten lines, and is misled by titles and damaged rows among them.
+ */
+export function findSeparator(head: readonly string[], fieldsMin: number): string {
+  const counts = SEPARATORS.map(
+    (mark) => head.filter((line) => line.split(mark, fieldsMin).length === fieldsMin).length,
+  );
+  // Times and titles have spaces, so those count only where nothing else does.
   const most = Math.max(...counts.slice(0, -1));
-  const separator = SEPARATORS.find((_, i) => counts[i] > most / 2) ?? ",";
+  return SEPARATORS.find((_, i) => counts[i] > most / 2) ?? ",";
+}
+
+/** Finds the decimal mark of a table from its first lines. */
+export function detectDialect(head: readonly string[], separator = findSeparator(head, 3)): Dialect {
   const votes = { ".": 0, ",": 0 };
   for (const line of head) {
-    for (const field of splitFields(line, { separator })) {
+    for (const field of splitRow(line, { separator }).fields) {
       if (field.length > NUMBER_CHARS_MAX) continue;
       if (/^-?[\d,'’\s]+\.\d+$/.test(field) && !GROUPED[","].test(field)) votes["."]++;
       if (/^-?[\d.'’\s]+,\d+$/.test(field) && !GROUPED["."].test(field)) votes[","]++;
@@ -34,41 +50,41 @@ export function detectDialect(head: readonly string[]): Dialect {
   return { separator, decimalMark: votes[","] > votes["."] ? "," : votes["."] > 0 ? "." : undefined };
 }
 
-/** The trimmed, unquoted fields of a line, without empty ones at its end. A quoted field cannot span lines. */
-export function splitFields(line: string, { separator }: Pick<Dialect, "separator">): string[] {
-  if (separator !== " " && !line.includes('"')) return plainFields(line, separator);
-  const parts = separator === " " ? line.trim().split(/ +/, FIELDS_MAX) : line.split(separator, FIELDS_MAX);
-  const fields: string[] = [];
-  for (let i = 0; i < parts.length; i++) {
-    const field = parts[i].trim();
-    if (!field.startsWith('"')) {
-      fields.push(field);
-      continue;
-    }
-    const first = i;
-    let quotes = field.split('"').length - 1;
-    while (quotes % 2 === 1 && i + 1 < parts.length) quotes += parts[++i].split('"').length - 1;
-    const quoted = parts
-      .slice(first, i + 1)
-      .join(separator)
-      .trim();
-    fields.push(quoted.endsWith('"') ? quoted.slice(1, -1).replaceAll('""', '"').trim() : quoted);
-  }
-  while (fields.at(-1) === "") fields.pop();
-  return fields;
+export interface SplitRow {
+  /** Trimmed and unquoted, without empty ones at the end. */
+  readonly fields: string[];
+  /** `open` if the text ends within a quoted field. `stray` if such a field has a mark that is neither doubled nor its end. */
+  readonly quotes: "closed" | "open" | "stray";
 }
 
-/** The usual line, without quotation marks. Here `split` and a second list would cost more than the fields themselves. */
-function plainFields(line: string, separator: string): string[] {
-  const fields: string[] = [];
-  for (let start = 0; start < line.length && fields.length < FIELDS_MAX;) {
-    const separatorAt = line.indexOf(separator, start);
-    const end = separatorAt < 0 ? line.length : separatorAt;
-    fields.push(line.slice(start, end).trim());
-    start = end + separator.length;
-  }
-  while (fields.at(-1) === "") fields.pop();
-  return fields;
+/** Splits the text of one row, whose quoted fields may hold line breaks. */
+export function splitRow(text: string, { separator }: Pick<Dialect, "separator">): SplitRow {
+  const parser = PARSERS.get(separator) as Papa.Parser;
+  const { data, errors } = parser.parse(withoutPadding(text, separator), 0, false) as Papa.ParseResult<string[]>;
+  if (errors.length === 0) return { fields: trimmed(data.at(0) ?? []), quotes: "closed" };
+  const isStray = errors.some(({ code }) => code === "InvalidQuotes");
+  const isOpen = errors.some(({ code }) => code === "MissingQuotes");
+  // In `"Sold" says the bank`, the marks belong to the text.
+  const cells = isStray && isOpen ? text.split(separator) : data[0];
+  return { fields: trimmed(cells), quotes: isStray ? "stray" : "open" };
+}
+
+/** In place, because this runs for each row. */
+function trimmed(cells: string[]): string[] {
+  if (cells.length > FIELDS_MAX) cells.length = FIELDS_MAX;
+  for (let at = 0; at < cells.length; at++) cells[at] = cells[at].trim();
+  while (cells.at(-1) === "") cells.pop();
+  return cells;
+}
+
+function withoutPadding(text: string, separator: string): string {
+  if (separator === " ") return text.trim().replaceAll(/ +/g, " ");
+  if (!text.includes('"')) return text;
+  return text
+    .trimEnd()
+    .replaceAll(SPACES_BEFORE_QUOTE, (padded, before: string) =>
+      before === "" || before === separator ? before : padded,
+    );
 }
 
 /** A column's name without case and punctuation: `<OPEN>` is `open`, `Local Timestamp` is `localtimestamp`. */

@@ -1,4 +1,5 @@
 import { UserError } from "../../core/errors.ts";
+import { decoderFor } from "../text-encoding.ts";
 import { LINE_BYTES_MAX, type LineHandler, LineSplitter } from "./line-splitter.ts";
 import type { LineFault } from "./quarantine.ts";
 
@@ -132,18 +133,11 @@ export async function readHead(source: TextSource): Promise<string[]> {
 
 /** Decides by the first piece how to turn a text into UTF-8 with line feeds. */
 export function transcoder(first: Buffer): (piece: Buffer) => Buffer {
-  const encoding = encodingOf(first);
+  const decoder = decoderFor(first);
   const endsWithReturns = !first.includes("\n") && first.subarray(0, -2).includes("\r");
-  if (encoding === "utf-8" && !endsWithReturns) return (piece) => piece;
-  const decoder = new TextDecoder(encoding);
+  if (decoder.encoding === "utf-8" && !endsWithReturns) return (piece) => piece;
   return (piece) => {
     const text = decoder.decode(piece, { stream: true });
     return Buffer.from(endsWithReturns ? text.replaceAll("\r", "\n") : text);
   };
-}
-
-/** UTF-16 shows in its byte-order mark, or in the zero byte of each ASCII character. */
-function encodingOf([a, b, c, d]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  if ((a === 0xff && b === 0xfe) || (a > 0 && b === 0 && c > 0 && d === 0)) return "utf-16le";
-  return (a === 0xfe && b === 0xff) || (a === 0 && b > 0 && c === 0 && d > 0) ? "utf-16be" : "utf-8";
 }

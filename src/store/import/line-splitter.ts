@@ -12,6 +12,8 @@ const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 
 export interface LineHandler {
+  /** Sees each piece of the stream before the lines that end in it. */
+  onPiece?(bytes: Buffer): void;
   /** Sees a line before it is decoded, and returns whether it has dealt with it. A line end or nothing follows it. */
   onBytes?(bytes: Buffer, start: number, end: number, number: number): boolean;
   /** A line without its end. `number` counts from 1. */
@@ -53,6 +55,7 @@ export class LineSplitter {
   }
 
   push(bytes: Buffer): void {
+    this.#handler.onPiece?.(bytes);
     let start = 0;
     while (start < bytes.length) {
       const lineFeed = bytes.indexOf(LINE_FEED, start);

@@ -1,4 +1,4 @@
-import { columnKey, detectDialect, type Dialect, splitFields } from "./delimited-text.ts";
+import { columnKey, detectDialect, type Dialect, splitRow } from "./delimited-text.ts";
 
 /** Where the columns and the data of a table are. */
 export interface TableLayout extends Dialect {
@@ -15,7 +15,7 @@ export function detectLayout(head: readonly string[]): TableLayout {
   const dialect = detectDialect(head);
   let columns: readonly string[] = [];
   for (const [index, line] of head.entries()) {
-    const fields = splitFields(line, dialect);
+    const { fields } = splitRow(line, dialect);
     const numbers = fields.filter((field) => /^[-+]?\d[-+\d.,:/eE'’\s]*$/.test(field));
     if (numbers.length >= 2) return { ...dialect, columns, linesAbove: index, firstRow: fields };
     if (fields.length > Math.max(2, columns.length)) columns = fields.map((field) => columnKey(field));
@@ -23,12 +23,19 @@ export function detectLayout(head: readonly string[]): TableLayout {
   return { ...dialect, columns, linesAbove: head.length, firstRow: [] };
 }
 
-/** The fields of a line; undefined for titles, empty rows and headers, including those of files that were joined. */
+/** The fields of a line that is a row of data. */
 export function dataFields(
   line: { readonly text: string; readonly number: number },
   layout: TableLayout,
 ): string[] | undefined {
-  if (line.number <= layout.linesAbove) return undefined;
-  const fields = splitFields(line.text, layout);
-  return fields.every((field, i) => columnKey(field) === layout.columns[i]) ? undefined : fields;
+  const { fields } = splitRow(line.text, layout);
+  return isDataRow({ fields, number: line.number }, layout) ? fields : undefined;
+}
+
+/** False for titles, empty rows and headers, including those of files that were joined. */
+export function isDataRow(
+  { fields, number }: { readonly fields: readonly string[]; readonly number: number },
+  layout: TableLayout,
+): boolean {
+  return number > layout.linesAbove && !fields.every((field, i) => columnKey(field) === layout.columns[i]);
 }
