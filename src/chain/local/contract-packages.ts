@@ -1,12 +1,35 @@
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import { UserError } from "../../core/errors.ts";
+import { type Install, installInTurn, isWhole } from "./install-in-turn.ts";
 
 /** Our Solidity sources, and the manifest of the third-party contracts. */
 export const CONTRACTS_DIRECTORY = fileURLToPath(new URL("../../../contracts", import.meta.url));
+
+export type UniswapPackage = `v${2 | 3}-${"core" | "periphery"}`;
+
+/** The contracts that a local chain deploys or checks. */
+const DEPLOYED: readonly (readonly [UniswapPackage, names: readonly string[]])[] = [
+  ["v2-core", ["UniswapV2Factory", "UniswapV2Pair"]],
+  ["v2-periphery", ["UniswapV2Router02", "WETH9"]],
+  ["v3-core", ["UniswapV3Factory", "UniswapV3Pool"]],
+  ["v3-periphery", ["NonfungiblePositionManager", "SwapRouter", "lens/QuoterV2"]],
+];
+
+export const CONTRACTS_INSTALL: Install = {
+  folder: CONTRACTS_DIRECTORY,
+  // npm packs no .npmrc, so its settings are repeated here.
+  npmWords: "ci --omit=dev --ignore-scripts --legacy-peer-deps --prefix .",
+  files: DEPLOYED.flatMap(([from, names]) => names.map((name) => artifactSpecifier(from, name))),
+};
+
+/** Where a compiled contract of Uniswap's lies, for `contractPackageFile`. */
+export function artifactSpecifier(from: UniswapPackage, name: string): string {
+  const file = from.startsWith("v2") ? `build/${name}` : `artifacts/contracts/${name}.sol/${name.split("/").at(-1)}`;
+  return `@uniswap/${from}/${file}.json`;
+}
 
 /**
  * The path of a file in one of the packages of `contracts/package.json`: `@uniswap/v2-core/build/UniswapV2Pair.json`.
@@ -21,16 +44,10 @@ export function contractPackageFile(specifier: string): string {
   );
 }
 
-/** Installs the third-party contracts unless they are there. `announce` is called first. */
+/** Installs the third-party contracts unless all are there. Processes take turns at it. `announce` is called first. */
 export function installContractPackages(announce: (message: string) => void): void {
-  // npm writes this file last.
-  if (existsSync(join(CONTRACTS_DIRECTORY, "node_modules", ".package-lock.json"))) return;
+  if (isWhole(CONTRACTS_INSTALL)) return;
   announce(`installing Uniswap's contracts (GPL) into ${CONTRACTS_DIRECTORY}`);
-  // npm packs no .npmrc, so its settings are repeated here.
-  const npm = spawnSync("npm ci --omit=dev --ignore-scripts --legacy-peer-deps --prefix .", {
-    cwd: CONTRACTS_DIRECTORY,
-    shell: true,
-    encoding: "utf8",
-  });
-  if (npm.status !== 0) throw new UserError(`npm ci failed in ${CONTRACTS_DIRECTORY}:\n${npm.stderr.trim()}`);
+  const complaint = installInTurn(CONTRACTS_INSTALL);
+  if (complaint !== undefined) throw new UserError(`npm ci failed in ${CONTRACTS_DIRECTORY}:\n${complaint}`);
 }

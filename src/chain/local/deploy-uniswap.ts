@@ -11,7 +11,7 @@ import { isToken0, TICK_SPACINGS } from "../uniswap/pool.ts";
 import type { PoolKey } from "../uniswap/read-pool.ts";
 import { findPools } from "../uniswap/read-pool.ts";
 import { sqrtPriceOf, TICK_MAX, tickAtSqrtPrice } from "../uniswap/tick-math.ts";
-import { contractPackageFile } from "./contract-packages.ts";
+import { artifactSpecifier, contractPackageFile, type UniswapPackage } from "./contract-packages.ts";
 import type { Artifact, LocalChain } from "./local-chain.ts";
 
 /** Deploys Uniswap V2 and V3 from their published bytecode, with all four fee tiers. */
@@ -103,9 +103,8 @@ export function testTokenCall(
 }
 
 /** A published contract, from the packages of `contracts/package.json`. */
-export function uniswapArtifact(from: `v${2 | 3}-${"core" | "periphery"}`, name: string): Artifact {
-  const file = from.startsWith("v2") ? `build/${name}` : `artifacts/contracts/${name}.sol/${name.split("/").at(-1)}`;
-  const text = readFileSync(contractPackageFile(`@uniswap/${from}/${file}.json`), "utf8");
+export function uniswapArtifact(from: UniswapPackage, name: string): Artifact {
+  const text = readFileSync(contractPackageFile(artifactSpecifier(from, name)), "utf8");
   const { abi, bytecode } = JSON.parse(text) as { abi: Abi; bytecode: string };
   return { abi, bytecode: `0x${bytecode.replace(/^0x/, "")}` };
 }
