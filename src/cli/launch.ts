@@ -11,6 +11,7 @@ import { keepPausesShort } from "./shell/collector-flags.ts";
 import { allowFreshStart, LEFT_STATE } from "./shell/fresh-start.ts";
 import type { Keeping } from "./trade/keep-desks.ts";
 import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+import { decoderFor } from "../store/text-encoding.ts";
 
 /** Commands that can start over, or resume from their journal. */
 const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);
@@ -87,7 +88,8 @@ function mentionsAgents(path: string): boolean {
   try {
     const stats = statSync(path);
     if (!stats.isFile() || stats.size > SCENARIO_BYTES_MAX) return false;
-    return AGENTS_KEY.test(readFileSync(path, "latin1"));
+    const bytes = readFileSync(path);
+    return AGENTS_KEY.test(decoderFor(bytes).decode(bytes));
   } catch {
     return false;
   }

@@ -44,6 +44,20 @@ test.each([
   });
 });
 
+test.each([
+  [
+    "a scenario in JSON whose agent begins with desk",
+    JSON.stringify({ agents: [{ desk: "main", members: 2 }] }, undefined, 2),
+    false,
+  ],
+  ["a scenario with members in the first column of its JSON", '{"groups": [{\n"members": ["a"]}]}', false],
+  ["a swarm on one line that begins with another field", '{"rebalanceBy": "fixed", "members": {}}', true],
+  ["an indented swarm", "  members:\n    a: { file: a.ts }\n", true],
+  ["a swarm with a mistake", "members:\n  a: { file: a.ts\n", true],
+])("the parsed file decides whether it is a swarm: %s", (_, text, isSwarm) => {
+  expect(isSwarmFile(written(text, "book.json"))).toBe(isSwarm);
+});
+
 test("the order of a list changes nothing, and a scenario is no swarm", () => {
   expect(swarmOfFiles(["b.ts", "a.v2.py"])).toEqual(swarmOfFiles(["a.v2.py", "b.ts"]));
   expect(swarmOfFiles(["b.ts", "a.v2.py"]).members.map(({ name }) => name)).toEqual(["a-v2", "b"]);

@@ -10,7 +10,7 @@ import { ALLOCATION_RULES, type AllocationRule } from "../../desk/strategies/all
 import { pathText, PROBLEMS_MAX } from "../../world/scenario/finding.ts";
 import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
 import { strictFields } from "../../world/scenario/strict-fields.ts";
-import { YamlSource } from "../../world/scenario/yaml-source.ts";
+import { hasTopKey, YamlSource } from "../../world/scenario/yaml-source.ts";
 import { viewOf } from "../code/kept-code.ts";
 import { readStatedDesk, type StatedDesk } from "./desk-fields/stated-desk.ts";
 import { readText } from "./read-text.ts";
@@ -20,7 +20,6 @@ export const LIST_NAME = "swarm";
 const MEMBERS_MAX = 200;
 const NAME = /^[A-Za-z][\w-]{0,39}$/;
 const A_NAME = "expected a name of up to 40 letters, digits, - and _ that begins with a letter";
-const HAS_MEMBERS = /^["']?members["']?[ \t]*:|^\s*\{\s*["']?(?:members|rebalance|desk)["']?\s*:/m;
 
 export type { LimitTexts };
 
@@ -103,12 +102,14 @@ const swarmSchema = strictFields({
   desk: z.record(z.string(), z.unknown(), { error: "expected fields of the desk, such as state: shadow" }).optional(),
 });
 
-/** Whether it is a YAML or JSON file with `members`. Any other such file is a scenario. */
+/** Whether it is a YAML or JSON file with `members` at its top level. Any other such file is a scenario. */
 export function isSwarmFile(file: string): boolean {
   if (!/\.(?:ya?ml|json)$/i.test(file)) return false;
   const { original, sourceOf } = viewOf(resolve(file));
   try {
-    return HAS_MEMBERS.test(readText(sourceOf(original), SCENARIO_CHARS_MAX));
+    const text = readText(sourceOf(original), SCENARIO_CHARS_MAX);
+    // Most other files lack the word, and parsing a large one takes long.
+    return text.includes("members") && hasTopKey(text, "members");
   } catch {
     // Whoever reads it as a scenario says what is wrong.
     return false;

@@ -176,6 +176,12 @@ export class YamlSource {
   }
 }
 
+/** Whether a text is a mapping with this key, even if it has mistakes elsewhere. @throws {UserError} if it is nested too deeply */
+export function hasTopKey(text: string, key: string): boolean {
+  const { contents } = parse(text, "the text", new LineCounter());
+  return isMap(contents) && contents.has(key);
+}
+
 function parse(text: string, file: string, lineCounter: LineCounter): Document {
   // The library's check of keys takes quadratic time, and so do its excerpts of one long line.
   return parseDocument(screened(text, file), {
