@@ -1,5 +1,5 @@
 # A swarm trades in a book that real recorded orders drive, one by one: a day of a NASDAQ share, as LOBSTER gives it.
-#   tradeswarm import LOBSTER_SampleFile_AMZN_2012-06-21_5.zip
+#   tradeswarm data import LOBSTER_SampleFile_AMZN_2012-06-21_5.zip
 #   tradeswarm run scenarios/recorded-equity.yaml --data LOBSTER_SampleFile_AMZN_2012-06-21_5.tsd
 version: 1
 name: recorded-equity

@@ -1,5 +1,5 @@
 # A swarm trades in a book that real recorded order flow drives: Binance's perpetual future on bitcoin against tether.
-#   tradeswarm import usdm_btcusdt_20240808.raw.gz
+#   tradeswarm data import usdm_btcusdt_20240808.raw.gz
 #   tradeswarm run scenarios/recorded-futures.yaml --data usdm_btcusdt_20240808.tsd
 version: 1
 name: recorded-futures

@@ -1,5 +1,5 @@
 # A swarm trades in a book that real recorded order flow drives: bitcoin against tether, as Binance's spot market recorded it.
-#   tradeswarm import spot_btcusdt_20240808.raw.gz
+#   tradeswarm data import spot_btcusdt_20240808.raw.gz
 #   tradeswarm run scenarios/recorded.yaml --data spot_btcusdt_20240808.tsd
 version: 1
 name: recorded

@@ -1,5 +1,5 @@
 # Claude trades next to recorded order flow. The data is older than the model, so reports are stamped as contaminated.
-#   tradeswarm import spot_btcusdt_20240808.raw.gz
+#   tradeswarm data import spot_btcusdt_20240808.raw.gz
 #   tradeswarm run scenarios/ai/recorded.yaml --data spot_btcusdt_20240808.tsd
 # With --anonymise it also runs under other names, dates and prices, and reports the gap.
 version: 1

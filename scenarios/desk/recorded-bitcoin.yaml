@@ -1,5 +1,5 @@
 # A backtest: a desk trades next to the order flow of bitcoin that Binance's spot market recorded.
-#   tradeswarm import spot_btcusdt_20240808.raw.gz
+#   tradeswarm data import spot_btcusdt_20240808.raw.gz
 #   tradeswarm run scenarios/desk/recorded-bitcoin.yaml --data spot_btcusdt_20240808.tsd
 # `tradeswarm paper` takes the same, and plays the recording by the clock.
 version: 1

@@ -17,7 +17,7 @@ export const MAIN_COMMANDS = "new backtest compare sweep data dashboard paper li
 /** All commands in the order of the long help, by the folder that has their code. */
 const GROUPS = {
   start: ["First steps", "new dashboard doctor"],
-  data: ["Get market data", "data import record"],
+  data: ["Get market data", "data record"],
   backtest: ["Test a strategy", "backtest sweep research worker upload"],
   learn: ["Train models", "train policy"],
   trade: ["Trade on paper and live", "paper rehearse live keys check-flight parity"],

@@ -15,7 +15,9 @@ const json = async (...args: string[]): Promise<unknown> =>
 test("an imported file keeps its defects, and can be listed, queried and exported", async () => {
   const folder = scratch();
   const [stored, csv] = [join(folder, "it's [1].parquet"), join(folder, "out.csv")];
-  expect((await cli("import", fileOf(hoursCsv([0, 1, 1, 2, 5])), "-o", stored)).stdout).toContain("1 duplicate row");
+  expect((await cli("data", "import", fileOf(hoursCsv([0, 1, 1, 2, 5])), "-o", stored)).stdout).toContain(
+    "1 duplicate row",
+  );
   const defects = [{ kind: "duplicate", firstLine: 4 }, { kind: "gap" }];
   expect(await json("data", "inspect", stored)).toMatchObject({ symbol: "a", count: 4, defects });
   expect(await json("data", "list", folder)).toMatchObject([{ view: "it_s_1_", count: 4 }]);
@@ -39,7 +41,7 @@ test.each([
   ["export FILE -o FILE", "is an input file"],
   ["export FILE -o FILE.xlsx", "writes no .xlsx"],
   ["export FILE -o FILE.csv --from 2025", "it covers 2024-01-16 00:00 to"],
-  ["import FILE -o FILE.tsd", "stored as Parquet"],
+  ["data import FILE -o FILE.tsd", "stored as Parquet"],
   ["sql nonsense FILE -o FILE.csv", "syntax error"],
 ])("data %s fails and writes nothing", async (line, message) => {
   const path = fileOf(hoursCsv([0, 1]));

@@ -36,7 +36,7 @@ beforeAll(async () => {
       tradeLine(step, { p: ask, q: "0.25" }, { at: at + 1 }),
     );
   }
-  await place.json("import", place.write("rising.raw", `${lines.join("\n")}\n`), "--out", "rising.tsd");
+  await place.json("data", "import", place.write("rising.raw", `${lines.join("\n")}\n`), "--out", "rising.tsd");
   place.write("shipped.yaml", shipped);
 });
 

@@ -50,13 +50,13 @@ const MARKET = {
 beforeAll(async () => {
   place.write("busy.raw.gz", gzipSync(busyRecording().join("\n")));
   place.write("recorded.yaml", scenarioText(MARKET));
-  await place.json("import", "busy.raw.gz");
+  await place.json("data", "import", "busy.raw.gz");
 });
 
 describe("import", () => {
   test("writes one file, and says what is in it", async () => {
     place.write("whole.raw", WHOLE_RECORDING.join("\n"));
-    const { code, stdout, stderr } = await place.run("import", "whole.raw", "--out", "whole.tsd");
+    const { code, stdout, stderr } = await place.run("data", "import", "whole.raw", "--out", "whole.tsd");
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/^BTCUSDT of binance\S*: \d+ rows in \d+\.\d\d s\n/i);
     expect(stdout).toMatch(/\n {2}tick, lot +0\.01, 0\.25\n/);
@@ -67,7 +67,17 @@ describe("import", () => {
   test("puts a broken line aside, counts it, and goes on", async () => {
     const lines = [...busyRecording(), "no frame at all", diffLine({ U: 210, u: 210 }, { b: [["1e9x", "1"]] })];
     place.write("broken.raw", lines.join("\n"));
-    const summary = await place.json("import", "broken.raw", "--out", "broken.tsd", "--tick", "0.01", "--lot", "0.01");
+    const summary = await place.json(
+      "data",
+      "import",
+      "broken.raw",
+      "--out",
+      "broken.tsd",
+      "--tick",
+      "0.01",
+      "--lot",
+      "0.01",
+    );
     expect(summary).toMatchObject({ quarantine: { lines: 2 } });
     const { path } = summary["quarantine"] as { path: string };
     expect(readFileSync(place.file(path), "utf8")).toContain("no frame at all");
@@ -75,7 +85,7 @@ describe("import", () => {
 
   test("refuses what it does not know, and leaves no file", async () => {
     place.write("letter.txt", "Dear Sir or Madam,\n");
-    const { code, stdout, stderr } = await place.run("import", "letter.txt");
+    const { code, stdout, stderr } = await place.run("data", "import", "letter.txt");
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr).toMatch(/^error: letter\.txt: holds an unknown format that begins with /);
     expect(existsSync(place.file("letter.tsd"))).toBe(false);
@@ -100,7 +110,7 @@ describe("a run that a recording drives", () => {
     // The same recording at another place will do, another recording will not.
     writeFileSync(place.file("elsewhere.tsd"), readFileSync(place.file("busy.tsd")));
     expect(await place.json("replay", "runs/latest", "--data", "elsewhere.tsd")).toMatchObject({ proof: "equal" });
-    await place.json("import", "whole.raw", "--out", "other.tsd");
+    await place.json("data", "import", "whole.raw", "--out", "other.tsd");
     const other = await place.run("replay", "runs/latest", "--data", "other.tsd");
     expect(other.code).toBe(2);
     expect(other.stderr).toMatch(

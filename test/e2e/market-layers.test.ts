@@ -18,7 +18,7 @@ test("a recorded book runs in every layer, and replays as equal", async () => {
     "trades.csv",
     `${head},id,side,price,amount\n${row(1, "1,buy,101,1")}${row(2.5, "2,sell,99,7")}${row(3, "3,buy,101,1")}`,
   );
-  await place.json("import", "book.csv", "trades.csv", "--out", "abc.tsd");
+  await place.json("data", "import", "book.csv", "trades.csv", "--out", "abc.tsd");
   const { layers } = await place.json("backtest", MAKER, "--data", "abc.tsd", "--fee", "0", "--compare", "--no-check");
   expect(layers).toMatchObject([0, 0, 14, 0, 0, 0].map((profit) => ({ profit })));
   expect(await place.json("replay", "runs/latest")).toMatchObject({ proof: "equal" });

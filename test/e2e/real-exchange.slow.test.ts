@@ -356,7 +356,7 @@ test.concurrent("each recorded file can be read alone, and backtest and paper ta
   const whole = files().slice(0, 2);
   expect(gunzipSync(readFileSync(join(folder, whole[1]))).toString()).toContain("ethusdt@bookTicker");
   for (const [index, names] of [...whole, whole.join(" ")].entries()) {
-    const summary: unknown = JSON.parse(await run(`import ${names} --out ${index}.tsd --json --quiet`));
+    const summary: unknown = JSON.parse(await run(`data import ${names} --out ${index}.tsd --json --quiet`));
     expect(summary).toMatchObject({
       counts: {
         snapshotsApplied: expect.toSatisfy((count: number) => count > 0) as unknown,

@@ -110,7 +110,7 @@ describeWithPrograms({ ...SEAWEED, ...REDIS }, "storage on a real S3 server", ()
     home.write("frames.gz", gzipSync(`${WHOLE_RECORDING.join("\n")}\n`));
     const venues = ["{ name: X, instruments: [{ symbol: BTCUSDT, base: BTC, quote: USDT, tick: 0.01, lot: 0.001 }] }"];
     home.write("r.yaml", scenarioText({ venues, fundamentals: [], population: [], recorded: "{ symbol: BTCUSDT }" }));
-    await run(home, "import frames.gz --out s3://lab/data/btc.tsd");
+    await run(home, "data import frames.gz --out s3://lab/data/btc.tsd");
     await run(home, "run r.yaml --data s3://lab/data/btc.tsd --runs s3://lab/driven");
     await run(home, "backtest a.ts --data s3://lab/data/days.csv --runs s3://lab/tested");
     rmSync(home.file("staging area"), { recursive: true });
@@ -156,7 +156,7 @@ describeWithPrograms({ ...SEAWEED, ...REDIS }, "storage on a real S3 server", ()
     const address = String(await until(() => /http:\/\/127\.0\.0\.1:\d+/.exec(printed)?.[0]));
     const record = startIn(home, `record binance BTCUSDT --address ${address} --rotate 1s --out s3://lab/frames`);
     const [, url] = await record.finds(/uploaded (\S+)\n/);
-    await run(away, `import ${url}`);
+    await run(away, `data import ${url}`);
     expect(await run(home, "upload")).toBe("");
     record.child.kill("SIGINT");
     const { stdout } = await record.ended;

@@ -118,6 +118,7 @@ test("a new agent runs, passes its test and has no type error", async () => {
 
 test("a recording imports", async () => {
   const summary = await tradeswarm(
+    "data",
     "import",
     project.write("whole.raw", WHOLE_RECORDING.join("\n")),
     "--out",

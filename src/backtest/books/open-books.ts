@@ -44,7 +44,7 @@ export function bookFilesAt(sources: readonly PathAtVenue[]): BookFile[] {
   }
   if (files.length > 0 && bookless.length > 0)
     throw new UserError(
-      `--data: ${files[0].path} has an order book, and ${bookless[0]} has none: leave it out, or merge their sources with tradeswarm import`,
+      `--data: ${files[0].path} has an order book, and ${bookless[0]} has none: leave it out, or merge their sources with tradeswarm data import`,
     );
   files.sort((a, b) => a.firstMs - b.firstMs);
   const markets = Map.groupBy(files, ({ venue = "", header }) => `${venue} ${pairKey(header.instrument.symbol)}`);

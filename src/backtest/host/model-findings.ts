@@ -19,7 +19,7 @@ export function checkModelData({ models = [] }: BacktestAgent, has: Readonly<Rec
     if (unfed === "") continue;
     throw new UserError(
       has.ticks
-        ? `the model ${name} needs an order book for ${unfed}: use a recording of one, after tradeswarm import`
+        ? `the model ${name} needs an order book for ${unfed}: use a recording of one, after tradeswarm data import`
         : `the model ${name} needs quotes and trades for ${unfed}: use an imported recording with --market ticks`,
     );
   }

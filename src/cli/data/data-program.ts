@@ -10,51 +10,44 @@ import type { DownloadOptions } from "./download-command.ts";
 import { sharedOption } from "../shell/shared-options.ts";
 
 export const DATA_EXAMPLES = {
-  import: [
-    ["tradeswarm import btcusdt.raw.gz", "raw frames of Binance, spot or USD-M"],
-    ["tradeswarm import AMZN_2012-06-21.zip --out amzn.tsd", "a sample of LOBSTER"],
-    ["tradeswarm import glbx-mdp3-20231225.mbo.dbn.zst --symbol ESH4", "CME's book, from Databento"],
-  ],
   data: [
     ["tradeswarm data inspect btc.csv", "what a file holds, and its defects"],
     ["tradeswarm data import btc.csv", "stores it as btc.parquet"],
     ["tradeswarm data resample btc.parquet --interval 1d", "daily candles"],
     ['tradeswarm data sql "SELECT max(high) FROM btc"', "queries the folder's Parquet files"],
     ["tradeswarm data download BTCUSDT --from 2024-01-01", "hourly candles from Binance's archive"],
+    ["tradeswarm data import btcusdt.raw.gz", "raw frames of Binance, spot or USD-M"],
+    ["tradeswarm data import AMZN_2012-06-21.zip --out amzn.tsd", "a sample of LOBSTER"],
+    ["tradeswarm data import glbx-mdp3-20231225.mbo.dbn.zst --symbol ESH4", "CME's book, from Databento"],
   ],
 } as const;
 
 const FILES = "files or folders of one instrument";
 const OUT = "file to write: .parquet, .csv, .json or .ndjson";
 
-/** Adds `data` with its subcommands, and `import` as the short form of `data import`. */
+/** Adds `data` with its subcommands. */
 export function addDataCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
-  const short = command("import").description("the same as data import");
   const data = command("data").description("import, check, convert, query and download market data");
   const sub = (name: string, description: string): Command => printing(data.command(name).description(description));
   const commands = () => import("./data-command.ts");
 
-  for (const each of [
-    printing(short),
-    sub("import", "store candles, trades and funding rates as Parquet, and recordings as .tsd"),
-  ]) {
-    withRateOptions(withReadingOptions(each))
-      .addOption(sharedOption("candleLength"))
-      .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
-      .addArgument(usedAs("input", new Argument("[more...]", "more files for the same instrument, merged by time")))
-      .addOption(
-        usedAs(
-          "outputFile",
-          sharedOption("outFile", "file to write; by default in the current folder, named after the input"),
-        ),
-      )
-      .addOption(sharedOption("tick"))
-      .addOption(sharedOption("lot"))
-      .action(async (file: string, more: string[], options: ImportCommandOptions) => {
-        const { importCommand } = await import("./import-command.ts");
-        exitWith(await importCommand([file, ...more], options));
-      });
-  }
+  const importing = sub("import", "store candles, trades and funding rates as Parquet, and recordings as .tsd");
+  withRateOptions(withReadingOptions(importing))
+    .addOption(sharedOption("candleLength"))
+    .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
+    .addArgument(usedAs("input", new Argument("[more...]", "more files for the same instrument, merged by time")))
+    .addOption(
+      usedAs(
+        "outputFile",
+        sharedOption("outFile", "file to write; by default in the current folder, named after the input"),
+      ),
+    )
+    .addOption(sharedOption("tick"))
+    .addOption(sharedOption("lot"))
+    .action(async (file: string, more: string[], options: ImportCommandOptions) => {
+      const { importCommand } = await import("./import-command.ts");
+      exitWith(await importCommand([file, ...more], options));
+    });
 
   sub("list", "list the imported files in a folder")
     .addArgument(usedAs("input", new Argument("[folder]", "folder to list (default: the current one)").default(".")))

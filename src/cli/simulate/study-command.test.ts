@@ -60,7 +60,7 @@ test.each([
   ["market-impact", "a.tsd", "needs a scenario"],
   ["market-impact", "scenarios/fair/opening-and-closing.yaml", "expected a duration of 2h5m or more, found 8m"],
   ["stylised-facts", "a.tsd", "has no seeds"],
-  ["stylised-facts", "a.zip", "tradeswarm import"],
+  ["stylised-facts", "a.zip", "tradeswarm data import"],
 ])("%s refuses %s", async (name, file, message) => {
   await expect(studyCommand(name, { ...SHORT, set: [], file, out: folder })).rejects.toThrow(message);
 });

@@ -121,7 +121,7 @@ function inputOf({ name, takes }: Study, { file, data, seeds }: StudyCommandOpti
   const input =
     data === undefined && file?.endsWith(".tsd") === true ? { file: undefined, data: file } : { file, data };
   if (/\.(?:zip|gz|zst|csv|parquet|tsd)$/i.test(input.file ?? ""))
-    throw new UserError(`${file}: expected a scenario, or one .tsd recording as tradeswarm import writes it`);
+    throw new UserError(`${file}: expected a scenario, or one .tsd recording as tradeswarm data import writes it`);
   if (isRecording(input) && takes === "a scenario")
     throw new UserError(`the study ${name} needs a scenario, found only the recording ${input.data}`);
   if (isRecording(input) && seeds !== undefined)

@@ -71,7 +71,7 @@ export function onlyBookAt(data: string): BookFile {
   const books = bookFilesAt([{ path: data }]);
   if (books.length === 0)
     throw new UserError(
-      `--data: expected an imported order book, found ${data}: make one with tradeswarm record, or from a raw recording with tradeswarm import`,
+      `--data: expected an imported order book, found ${data}: make one with tradeswarm record, or from a raw recording with tradeswarm data import`,
     );
   if (books.length > 1)
     throw new UserError(

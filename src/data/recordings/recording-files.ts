@@ -26,6 +26,6 @@ export function datasetsAt(given: string): DatasetAt[] {
 
 export function overlapError(paths: readonly [string, string], fromMs: number, toMs: number): UserError {
   return new UserError(
-    `--data: ${paths.join(" and ")} overlap: both have one market's book from ${timeText(fromMs)} to ${timeText(toMs)}. Leave one out, or merge the raw files with tradeswarm import`,
+    `--data: ${paths.join(" and ")} overlap: both have one market's book from ${timeText(fromMs)} to ${timeText(toMs)}. Leave one out, or merge the raw files with tradeswarm data import`,
   );
 }

@@ -44,7 +44,7 @@ export function scenarioPath(given: string): string {
 /** A recording's book alone, 1 ms away and without fees. */
 export function scenarioOfRecording(path: string): Scenario {
   if (!path.endsWith(".tsd") || !existsSync(path))
-    throw new UserError(`data: expected a .tsd file that tradeswarm import has written, found ${path}`);
+    throw new UserError(`data: expected a .tsd file that tradeswarm data import has written, found ${path}`);
   const { header, receiveTime, price, rows } = readDataset(path);
   const { symbol, tick, bookTick, lot } = header.instrument;
   const early = price.subarray(0, 10_000).toSorted();

@@ -59,7 +59,7 @@ export async function loadTrainingData(
     const data = await loadData({ ...sources, data: [outputPath], readsBook: true });
     const lost = dataFinding(
       "warning",
-      `Lines of the recording that could not be read: ${quarantine.lines}. tradeswarm import lists them.`,
+      `Lines of the recording that could not be read: ${quarantine.lines}. tradeswarm data import lists them.`,
     );
     return quarantine.lines === 0 ? data : { ...data, dataFindings: [...data.dataFindings, lost] };
   } finally {

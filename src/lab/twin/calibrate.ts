@@ -18,7 +18,7 @@ export type CalibrateOptions = CandleOptions &
   Overrules;
 
 /**
- * Fits a twin to a dataset, to anything that `import` reads, or to candles.
+ * Fits a twin to a dataset, to anything that `data import` reads, or to candles.
  * @throws {UserError} where the file cannot be read or is too short
  */
 export async function calibrate(file: string, options: CalibrateOptions = {}): Promise<Twin> {

@@ -93,7 +93,7 @@ async function scanChosen(download: DbnDownload, job: ImportJob): Promise<Instru
     // Spreads have the longer names.
     const names = [...scans.keys()].sort((a, b) => a.length - b.length).slice(0, SYMBOLS_LISTED_MAX);
     throw new UserError(
-      `${job.inputPath}: a recording holds one instrument: choose with tradeswarm import --symbol from ${names.join(", ")}${scans.size > names.length ? ", …" : ""}`,
+      `${job.inputPath}: a recording holds one instrument: choose with tradeswarm data import --symbol from ${names.join(", ")}${scans.size > names.length ? ", …" : ""}`,
     );
   }
   const [[, scan]] = chosen;
