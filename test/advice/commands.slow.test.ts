@@ -299,10 +299,7 @@ test.each([
   ["run plain.ts --model m", "--model needs a strategy with advisers"],
 ])("%s is refused", async (command, message) => {
   const place = newPlace();
-  place.write(
-    "plain.ts",
-    'export const advisers = { bull: { prompt: "Its own." } };\nexport default () => ({ onBar() {} });',
-  );
+  place.write("plain.ts", "export default () => ({ onBar() {} });");
   expect((await place.run(...command.split(" "))).stderr).toContain(message);
 });
 

@@ -113,10 +113,10 @@ describe.each([
     expect(trades.at(-1)).toMatchObject({ ...story, entryMs: dayMs(4), exitMs: dayMs(6), net: sign * 6 });
   });
 
-  test("keeps its entry through a dividend, which is no part of its profit", async () => {
+  test("keeps its entry through a dividend, which counts towards its net", async () => {
     const AAA = days([100, 100, [100, 120, 80, 100], { close: 95, dividend: 5 }, 97, 97]);
     const { holdings, trades } = await play({ AAA }, [[entry(10)], [], [], [close]]);
     expect(holdings[3]).toMatchObject({ qty: 10 * sign, entryPrice: 100, bestPrice: sign > 0 ? 114 : 76 });
-    expect(trades).toMatchObject([{ ...story, exitMs: dayMs(4), net: sign * -30 }]);
+    expect(trades).toMatchObject([{ ...story, exitMs: dayMs(4), dividends: sign * 50, net: sign * 20 }]);
   });
 });

@@ -13,19 +13,10 @@ const file = (top: string, handlers: string) =>
 test.each([
   ["", "onBook needs order books"],
   ["export const books = { every: 100 };", 'books.every: expected a length such as "100ms" or "1s", found 100'],
+  ["export const books = [];", "books: expected"],
   ["export const books = { level: 5 };", 'books.level: unknown key; did you mean "levels"?'],
 ])("onBook beside `%s` is refused", async (top, text) => {
   expect((await place.run("run", file(top, "onBook() {}"))).stderr).toContain(text);
-});
-
-test("an older agent may export `books` of its own", async () => {
-  const old = file(
-    "export const books = { BTC: [] };",
-    "onStart() { console.error(Object.keys(books)); }, on_book() {}",
-  );
-  const { code, stderr } = await place.run("run", old, "--duration", "1s");
-  expect(code).toBe(0);
-  expect(stderr).toContain("[ 'BTC' ]");
 });
 
 test("a maker at a pool fails the start", () => {

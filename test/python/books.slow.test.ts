@@ -117,16 +117,13 @@ test.for([
 test.for([
   ["    books = Books(levels=5)", "a book can change hundreds of times a second"],
   ["    def on_book(self): pass", "on_book needs order books"],
+  ['    books = {"A": 1}\n    def on_bar(self, bar): pass', "books: expected settings such as"],
+  ["    advisers = 3\n    def on_bar(self, bar): pass", "advisers: expected a dict"],
+  ["    def onTimer(self): pass", "there is no handler onTimer"],
   ["    def on_depth(self, depth): pass", "read self.book(market) in on_book"],
   ["    def on_quote(self, quote): pass", "on_quote needs self.subscribe(market) in on_start"],
 ])("%s is refused", ([body, message]) => {
   expect(() => checkPythonFile(strategy(body))).toThrow(message);
-});
-
-test("a strategy on bars may keep something else under the name books", () => {
-  const { create } = pythonAgent(strategy('    books = {"A": 1}\n    def on_bar(self, bar): pass'));
-  onTestFinished(() => remoteOf(create)?.close());
-  expect(barSettingsOf(create)).toEqual({});
 });
 
 describeWithRecording(RAW_BOOKS, "the templates in Python", (folder) => {

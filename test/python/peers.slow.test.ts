@@ -296,9 +296,8 @@ test("the time is that of each bar, and a timer fires, where bars could be sent 
   expect(plotsOf("timed", timed)).toEqual([22]);
 });
 
-test("a strategy may keep attributes of its own under the new names", () => {
+test("a strategy may keep attributes of its own under the names of calls", () => {
   const body = ` def __init__(self): self.now = self.now_ns = self.peers = self.desk = self.send = 2
- def onTimer(self): pass
  def on_bar(self, bar): self.plot("sum", self.now + self.now_ns + self.peers + self.desk + self.send)`;
   const prices = { closes: { A: [100, 101] }, past: 0 };
   const { plots } = inBacktest(pythonAgent(python("names", body)).create, prices, { timeoutMs: 600_000 });

@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from "vitest";
 
+import { Side } from "../../model/side.ts";
 import { MarginAccount } from "../bars/margin-account.ts";
 import { TRIM_MAX } from "../orders/bar-desk.ts";
 import type { BarDesk } from "../orders/bar-desk.ts";
@@ -15,7 +16,8 @@ function openAccount(settings: GivenSettings = {}) {
   const shared = accounts.all[0].account;
   const buyAll = (buyers: Holding[], awaitsSale: () => boolean) =>
     buy(buyers, { account: accounts, settings: all, awaitsSale });
-  const released: string[] = [];
+  /** In the order of their first release. */
+  const released = new Set<string>();
   const add = (
     symbol: string,
     { lots = 0, rate = 1, bearsInterest = true, held = [] as object[], slippageMillionths = 0, orderUnits = 0 } = {},
@@ -34,10 +36,16 @@ function openAccount(settings: GivenSettings = {}) {
     account.rate = rate;
     account.trade(lots, 100);
     const desk = {
-      market: { symbol, instrument: {} },
+      market: { symbol, instrument: { qtyLotsMin: 1, notionalUnitsMin: 0 } },
       rules: { slippageMillionths, takerMillionths: 0, fixed: { lotUnits: 0, orderUnits, orderUnitsMin: 0 } },
-      venue: { held, release: () => released.push(symbol) },
-      risk: { share: vi.fn<() => void>() },
+      isMember: true,
+      venue: { held, release: () => released.add(symbol), releaseThrough: () => released.add(symbol) },
+      risk: {
+        share: vi.fn<() => void>(),
+        tiedUnits: () => 0,
+        lotsWithinCaps: (_: unknown, wantedLots: number) => wantedLots,
+        supposeLots: () => () => undefined,
+      },
       cut: vi.fn<BarDesk["cut"]>(),
     };
     const ticker = { mayTrade: true };
@@ -52,7 +60,7 @@ function openAccount(settings: GivenSettings = {}) {
       ticker,
       isFlat: true,
       risk: desk.risk,
-      sleeve: { desk, host: { agent: { isOfTarget: () => false } } },
+      sleeve: { desk, host: { agent: { isOfTarget: () => true } } },
       unitsPerMoney: 100,
       bearsInterest,
       ticksOf: (price: number) => Math.round(10 * price),
@@ -65,7 +73,7 @@ function openAccount(settings: GivenSettings = {}) {
 
 const waiting = (leavesLots: number, request: object = { isTarget: true }, state = "new") => ({
   leavesLots,
-  request,
+  request: { side: Side.buy, ...request },
   state,
 });
 
@@ -126,15 +134,10 @@ test("dust is valued at each price, and takes buying power", () => {
   expect(desk.risk.share).toHaveBeenLastCalledWith(120);
 });
 
-test("before turns, a target gets what positions, slippage and its fee leave, and other orders are not cut", () => {
+test("a target gets what positions, slippage and its fee leave, and sales and canceled orders take nothing", () => {
   const { buyAll, add } = openAccount();
   add("HELD", { lots: -50 });
-  const held = [
-    waiting(999),
-    waiting(9, {}),
-    waiting(9, { isTarget: true, reduceOnly: true }),
-    waiting(9, undefined, "canceled"),
-  ];
+  const held = [waiting(999), waiting(9, { isTarget: true, reduceOnly: true }), waiting(9, undefined, "canceled")];
   const { holding, desk } = add("A", { held, slippageMillionths: 100_000, orderUnits: 20_000 });
   buyAll([holding], () => false);
   expect(desk.cut.mock.calls).toEqual([[held[0], (2_000 - 500 - 2 * 200) / 11, false]]);
@@ -143,22 +146,27 @@ test("before turns, a target gets what positions, slippage and its fee leave, an
 const TRIMMED_LOTS = 200 + 200 * TRIM_MAX;
 
 test.each([
-  { what: "that fit are made as they came", lots: 200, waits: false, order: "BA" },
-  {
-    what: "under limits go by symbol",
-    lots: 200,
-    settings: { limits: { grossExposureMax: 1 } },
-    waits: false,
-    order: "AB",
-  },
-  { what: "a little too large are trimmed", lots: TRIMMED_LOTS, waits: false, order: "AB" },
-  { what: "larger than that wait for a sale", lots: TRIMMED_LOTS + 1, waits: true, order: "AB" },
-  { what: "of an unknown size wait too", lots: 0, waits: true, order: "AB" },
-])("purchases $what", ({ lots, settings, waits, order }) => {
+  { what: "that fit are made as they came", settings: {}, order: "BA" },
+  { what: "under limits go by symbol", settings: { limits: { grossExposureMax: 1 } }, order: "AB" },
+])("purchases $what", ({ settings, order }) => {
   const { buyAll, add, released } = openAccount(settings);
+  const buyers = ["B", "A"].map((symbol) => add(symbol, { held: [waiting(100)] }));
+  buyAll(
+    buyers.map(({ holding }) => holding),
+    () => true,
+  );
+  expect([...released].join("")).toBe(order);
+  expect(buyers.flatMap(({ desk }) => desk.cut.mock.calls)).toEqual([]);
+});
+
+test.each([
+  { what: "a little too large is trimmed", lots: TRIMMED_LOTS, waits: false },
+  { what: "larger than that waits for a sale", lots: TRIMMED_LOTS + 1, waits: true },
+])("a purchase that is $what", ({ lots, waits }) => {
+  const { buyAll, add } = openAccount();
   const held = [waiting(lots)];
   const { holding, desk, lane } = add("B", { held });
-  buyAll([holding, add("A").holding], () => true);
-  expect([lane.postpone.mock.calls.length > 0, released.join("")]).toEqual([waits, order]);
-  expect(desk.cut.mock.calls).toEqual(waits ? [] : [[held[0], 200, lots <= TRIMMED_LOTS]]);
+  buyAll([holding], () => true);
+  expect(lane.postpone.mock.calls.length > 0).toBe(waits);
+  expect(desk.cut.mock.calls).toEqual(waits ? [] : [[held[0], 200, true]]);
 });

@@ -212,16 +212,9 @@ test.each([
   expect(said(await start(strategy(desk)), "loosens")).toEqual(loosened);
 });
 
-test("an export that is the program's own is left alone", async () => {
-  const plain = await start(strategy("front office"));
-  const unlike = await start(strategy({ drawers: 3 }));
-  const read = await start(strategy({ cash: 5 }, "export const size = desk.cash;"));
-  for (const { scenario } of [unlike, read]) expect(scenario.desks).toEqual(plain.scenario.desks);
-  expect([plain, unlike, read].map(({ warnings }) => warnings.join())).toEqual([
-    "",
-    "dip.js: its desk sets no field of the desk, since a desk has no drawers",
-    "dip.js: its desk sets no field of the desk, since the strategy itself reads desk.cash",
-  ]);
+test("an export that is no desk is refused", async () => {
+  await expect(start(strategy("front office"))).rejects.toThrow("dip.js: desk: expected an object");
+  await expect(start(strategy({ drawers: 3 }))).rejects.toThrow("cannot set its desk in this way");
 });
 
 test("a swarm's file speaks for the desk, and a member's for that member", async () => {

@@ -72,8 +72,7 @@ const OUTSIDE_REFUSALS: Readonly<Record<string, string>> = {
 const REFUSALS = new Map(Object.entries({ ...OUTSIDE_REFUSALS, ...STRATEGY_REFUSALS, ...DESK_REFUSALS }));
 
 /** The words with which a path may be meant to begin. */
-export const FIRST_STEPS: readonly string[] = [...REFUSALS.keys()];
-export const ALLOWED_STEPS: readonly string[] = FIRST_STEPS.filter((step) => REFUSALS.get(step) === undefined);
+export const ALLOWED_STEPS: readonly string[] = [...REFUSALS.keys()].filter((step) => REFUSALS.get(step) === undefined);
 
 /** Why no path may begin with this step. */
 export function refusalOf(step: string): string | undefined {
