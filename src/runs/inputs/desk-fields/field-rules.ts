@@ -71,7 +71,7 @@ const OUTSIDE_REFUSALS: Readonly<Record<string, string>> = {
 
 const REFUSALS = new Map(Object.entries({ ...OUTSIDE_REFUSALS, ...STRATEGY_REFUSALS, ...DESK_REFUSALS }));
 
-/** The words with which a path may be meant to begin. */
+/** The words with which a path may begin. */
 export const ALLOWED_STEPS: readonly string[] = [...REFUSALS.keys()].filter((step) => REFUSALS.get(step) === undefined);
 
 /** Why no path may begin with this step. */
