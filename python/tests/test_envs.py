@@ -37,15 +37,12 @@ def test_check_env_passes_without_a_warning(name: str, settings: dict[str, Any])
         check_env(env.unwrapped, skip_close_check=name != "Portfolio")
 
 
-def test_info_has_the_filled_share_and_the_first_rewards_can_be_chosen() -> None:
-    penalties = []
-    for rewards in (1, 2):
-        with closing(TradingEnv("execution", lots=100, limits={"orderLotsMax": 10}, rewards=rewards, **SHORT)) as env:
-            env.reset(seed=1)
-            infos = [env.step(0)[4] for _ in range(SHORT["steps"])]
-        assert infos[-1]["filledShare"] == 0.1
-        penalties.append(infos[-1]["penalty"])
-    assert penalties[1] > penalties[0]
+def test_info_has_the_filled_share_and_the_penalty() -> None:
+    with closing(TradingEnv("execution", lots=100, limits={"orderLotsMax": 10}, **SHORT)) as env:
+        env.reset(seed=1)
+        infos = [env.step(0)[4] for _ in range(SHORT["steps"])]
+    assert infos[-1]["filledShare"] == 0.1
+    assert infos[-1]["penalty"] > 0
 
 
 def test_each_copy_of_a_vector_equals_a_single_environment_across_resets(maker: TradingEnv) -> None:

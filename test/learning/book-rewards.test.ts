@@ -14,6 +14,7 @@ const TAKE = 1;
 const JOIN = 2;
 const HIGH_FEES = "makerBps: 25, takerBps: 40";
 const STAIRS = "{ file: ./stairs.mjs, name: stairs, account: { cash: 1e6, inventory: 500 } }";
+const LATECOMER = "{ file: ./latecomer.mjs, name: late, account: { cash: 1e6, inventory: 500 } }";
 
 const place = new Workplace();
 place.write("idle.mjs", "export default () => ({});");
@@ -26,6 +27,17 @@ place.write(
         agent.submit(market, { side: "buy", qtyLots: 50, priceTicks: 100_000 - ticks });
         agent.submit(market, { side: "sell", qtyLots: 50, priceTicks: 100_000 + ticks });
       }
+    },
+  });`,
+);
+// It quotes much better prices, but only for the last step.
+place.write(
+  "latecomer.mjs",
+  `export default ({ market }) => ({
+    onStart: (agent) => void agent.setTimer(14.5e9),
+    onTimer(agent) {
+      agent.submit(market, { side: "buy", qtyLots: 200, priceTicks: 99_990 });
+      agent.submit(market, { side: "sell", qtyLots: 200, priceTicks: 100_010 });
     },
   });`,
 );
@@ -97,8 +109,8 @@ describe.each(["buy", "sell"])("an order to %s", (side) => {
     },
   );
 
-  test("has no winner that left it undone, even under the rewards that favour one", async () => {
-    const environment = await open({ ...order, rewards: 1, limits: { orderLotsMax: 30 } });
+  test("has no winner that left it undone, even in a market that favours waiting", async () => {
+    const environment = await open({ ...order, limits: { orderLotsMax: 30 } }, { agents: [STAIRS, LATECOMER] });
     const waiting = await evaluatePolicy(environment, () => WAIT, { episodes: 2 });
     expect(waiting.filledShare).toBe(0.25);
     expect(waiting.baselines[0]).toMatchObject({ filledShare: 1, verdict: "undecided", undoneBy: "policy" });

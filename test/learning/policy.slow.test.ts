@@ -24,8 +24,8 @@ const fillsOf = (folder: string): string[] =>
     .map((row) => row.replace(",learner.task,", ",p,"));
 
 /** It always takes, as long as `inputs` fits. */
-function writeTaker(name: string, task: object, inputs = 6): void {
-  const note = { version: 1, task: { task: "execution", ...task }, environment: { warmUp: "1m" } };
+function writeTaker(name: string, task: object, inputs = 6, environment = {}): void {
+  const note = { version: 1, task: { task: "execution", ...task }, environment: { warmUp: "1m", ...environment } };
   const weights = [0, 1, 2].map(() => Array.from({ length: inputs }, () => 0));
   const metadata = { "tradeswarm.policy": JSON.stringify(note) };
   place.write(name, modelText({ ...MODEL_FORMAT, kind: "policy", weights, intercepts: [0, 1, 0], metadata }));
@@ -75,18 +75,13 @@ test("the report says that a policy loses, and that it has only one action", asy
   expect(stdout).toContain("It took the same action at every step.");
 });
 
-test("a policy keeps the version of its rewards, and the report shows what was filled", async () => {
+test("a stored policy that names a version of the rewards is evaluated, and the report shows what was filled", async () => {
   const market = "--scenario dear.yaml --limit orderLotsMax=5";
   place.write("dear.yaml", scenarioText().replace("takerBps: 0.3", "takerBps: 50"));
-  writeTaker("old.json", { lots: 20, sliceLots: 5, steps: 8, step: "1s" });
-  const { stdout } = await run(`policy evaluate old.json ${market} --tests 4`);
-  expect(stdout).toMatch(/all at the end .* 25\.0 %\n/);
-  expect(stdout).toMatch(/No winner: .*"all at the end", which left part of the order unfilled/);
-  expect(stdout).toContain("rewards of version 1");
-  const corrected = await json(`policy evaluate old.json ${market} --tests 4 --set rewards=2`);
-  expect([corrected.filledShare, corrected.baselines[2].verdict]).toEqual([1, "beats"]);
-  await json(`policy train execution ${market} --set steps=2 --out new.json ${BRIEFLY}`);
-  expect((await json(`policy evaluate new.json ${market} --tests 1`)).settings["rewards"]).toBe(2);
+  writeTaker("old.json", { lots: 20, sliceLots: 5, steps: 8, step: "1s" }, 6, { rewards: 1 });
+  expect((await run(`policy evaluate old.json ${market} --tests 4`)).stdout).toMatch(/all at the end .* 25\.0 %\n/);
+  const report = await json(`policy evaluate old.json ${market} --tests 4`);
+  expect([report.filledShare, report.baselines[2].verdict]).toEqual([1, "beats"]);
 });
 
 test("a model that does not fit its task is refused", async () => {

@@ -67,25 +67,20 @@ test("a fill arrives a round trip later, and orders under way are not sent twice
   expect(positions).toEqual([0, 0, 30, 30, 40]);
 });
 
-// An unfilled lot costs 100 ticks for unfilledBps. Version 2 adds the 13 of taking it.
-test.each([
-  [1, 100],
-  [2, 113],
-])("denials are shown, and rewards %i charge %i ticks for a lot left at the deadline", async (rewards, ticks) => {
-  const { total, last } = await play(await open({ ...ORDER, rewards, limits: { positionLotsMax: 60 } }), () => [TAKE]);
+test("denials are shown, and a lot left at the deadline is charged", async () => {
+  // An unfilled lot costs 100 ticks for unfilledBps, and 13 for taking it.
+  const ticks = 113;
+  const { total, last } = await play(await open({ ...ORDER, limits: { positionLotsMax: 60 } }), () => [TAKE]);
   expect(last).toMatchObject({ terminated: true, info: { position: 60, filledShare: 0.6, denied: ["position"] } });
   expect(last.info.penalty).toBeCloseTo(0.4 * ticks, 3);
   expect(total).toBeCloseTo(-(0.6 * 13 + 0.4 * ticks), 1);
 });
 
-test.each([
-  [1, 0],
-  [2, 113],
-])("a scenario that ends first truncates, and rewards %i charge %i", async (rewards, penalty) => {
-  const environment = await open({ ...ORDER, rewards }, { ...STILL, duration: "11s" });
+test("a scenario that ends first truncates, and what is left is charged", async () => {
+  const environment = await open(ORDER, { ...STILL, duration: "11s" });
   const { steps, last } = await play(environment, () => [WAIT]);
   expect([steps.length, last.terminated, last.truncated]).toEqual([3, false, true]);
-  expect(last.info.penalty).toBeCloseTo(penalty, 3);
+  expect(last.info.penalty).toBeCloseTo(113, 3);
   expect(environment.warnings).toEqual(["small ends after 11s, before the deadline"]);
 });
 
@@ -141,7 +136,6 @@ test("TWAP trades evenly, and leads itself by nothing in paired episodes", async
 test.each([
   [{ task: "arbitrage" }, "task: expected execution, market-making or portfolio, found arbitrage"],
   [{ lots: 0.5 }, "lots: expected a whole number, found 0.5"],
-  [{ rewards: 3 }, "rewards: expected 1 or 2, found 3"],
   [{ step: 10 }, "step: expected a duration above 0, such as 10s, found 10"],
   [{ symbol: "ACNE" }, "learner: expected one of ACME at XSIM, found ACNE"],
   [{ limits: { lotsMax: 1 } }, 'found "lotsMax"'],

@@ -29,16 +29,13 @@ function open(closeAt: (day: number) => number, settings: Settings = {}, wick = 
   return openEnvironment({ task: "portfolio", data, steps: 9, lookbacks: [1], ...settings });
 }
 
-test.each([
-  [1, 0],
-  [2, 0.001],
-])("under rewards %i holding earns the rise, less the entry's fee and %f for the exit", async (rewards, exitFee) => {
-  const environment = await open((day) => 60 + day, { rewards });
+test("holding earns the rise, less the fees of the entry and the exit", async () => {
+  const environment = await open((day) => 60 + day);
   let steps = 0;
   const { holding } = environment.learners[0].task.baselines;
   const episode = await playEpisode(environment, holding, TRAINING_SEEDS, () => steps++);
   expect([steps, environment.testEpisodes]).toEqual([9, 6]);
-  expect(episode.scores[0]).toBeCloseTo(100 * ((209 * (1 - exitFee)) / 200 / 1.001 - 1), 2);
+  expect(episode.scores[0]).toBeCloseTo(100 * ((209 * 0.999) / 200 / 1.001 - 1), 2);
   expect(episode.steps[0]).toMatchObject({ terminated: false, truncated: true });
 });
 
