@@ -105,18 +105,21 @@ test("a function that cannot be repeated is named as unchecked, and still runs",
   expect(stdout + stderr).toContain("dice could not be checked");
 });
 
-test("a model of an earlier release loads with a word, and a source that it ignored stays ignored", async () => {
-  const features = (options: string): string =>
-    `cci: { indicator: "cci", ${options} }, own: ({ indicators }) => { const cci = indicators.cci(5, { ${options} }); return () => cci.value; }`;
-  const plain = strategy(features(""), { model: "plain.json" });
-  await train(plain, "--out", "plain.json");
+test("a model without trials loads with a word, unless it uses an indicator that has changed", async () => {
+  const features = (declared: string, own: string): string =>
+    `cci: { indicator: "cci", ${declared} }, own: ({ indicators }) => { const cci = indicators.cci(5, { ${own} }); return () => cci.value; }`;
+  await train(strategy(features("", ""), { model: "plain.json" }), "--out", "plain.json");
   const file = JSON.parse(readFileSync(place.file("plain.json"), "utf8")) as object;
-  const stored = { cci: { indicator: "cci", source: "volume" }, own: { own: true } };
-  place.write("old.json", JSON.stringify({ ...file, features: stored, trials: undefined }));
-  const expected = (await backtest(plain)).stdout.match(/^.*(?:return|trades).*\d.*$/im)?.[0];
-  const { stdout, stderr } = await backtest(strategy(features('source: "volume"'), { model: "old.json" }));
-  expect(stdout + stderr).toContain("own could not be checked");
-  expect(stdout).toContain(expected);
+  const said = async (source: string | undefined, own: string): Promise<string> => {
+    const stored = { cci: { indicator: "cci", source }, own: { own: true } };
+    const model = `old-${source}.json`;
+    place.write(model, JSON.stringify({ ...file, features: stored, trials: undefined }));
+    const { stdout, stderr } = await backtest(strategy(features(source ? `source: "${source}"` : "", own), { model }));
+    return stdout + stderr;
+  };
+  expect(await said(undefined, "")).toContain("own could not be checked");
+  expect(await said("volume", "")).toContain("cci ignored its source: train again");
+  expect(await said(undefined, 'source: "volume"')).toContain("cci ignored its source: train again");
 });
 
 test("the made-up data stays as stored models know it", () => {
