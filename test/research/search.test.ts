@@ -1,4 +1,5 @@
-import { rmSync } from "node:fs";
+import { renameSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { expect, test } from "vitest";
 import { briefOf, progressOf } from "../../src/lab/research/brief.ts";
 import { modelTrial } from "../../src/lab/research/model-researcher.ts";
@@ -112,4 +113,19 @@ test("prose tests no idea, and leaves no strategy to read", async () => {
     verdict: "Not tested: every trial failed. The hold-out stays sealed.",
     tellTheUser: CLIENT_CAUTIONS,
   });
+});
+
+test("a search that 0.4.0 has stored is found by the name that it got then, and its hold-out stays its own", async () => {
+  const search = await searchOf({ AUSD: PLANTED });
+  await search.runTrial(proposing(MOMENTUM));
+  search[Symbol.dispose]();
+  const { runs } = search.plan;
+  const storedName = "e092ecf9b6a5";
+  renameSync(search.folder, join(runs, "research", storedName));
+  renameSync(join(runs, ".seen", `${basename(search.folder)}.json`), join(runs, ".seen", `${storedName}.json`));
+
+  const resumed = await searchOf({ AUSD: PLANTED }, { runs });
+  expect([basename(resumed.folder), resumed.trialsUsed]).toEqual([storedName, 1]);
+  expect(await resumed.conclude()).toMatchObject({ isFound: true });
+  await expect(searchOf({ AUSD: PLANTED }, { runs, idea: "another" })).rejects.toThrow("hold-out is used");
 });
