@@ -8,14 +8,15 @@ import { DashboardFeed } from "../runs/dashboard/feed.ts";
 import type { RunResult, Update } from "../runs/dashboard/protocol.ts";
 import { runInfo } from "../runs/dashboard/run-info.ts";
 import type { RunInfo, RunStatus } from "../runs/dashboard/state.ts";
-import { reloadFiles } from "../runs/inputs/load-files.ts";
+import { departureText } from "../runs/departure-text.ts";
 import { isBacktest, isSession } from "../runs/kinds/run-files.ts";
 import { kindOf } from "../runs/kinds/run-kinds.ts";
+import { reopenRun } from "../runs/reopen-run.ts";
 import { replayRun } from "../runs/replay-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import type { World } from "../world/world.ts";
 import { openIntact } from "./intact-journal.ts";
-import { backtestPlayback } from "./playback/backtest-playback.ts";
+import { checkedBacktestPlayback } from "./playback/backtest-playback.ts";
 import { sessionMode, sessionPlayback } from "./playback/session-playback.ts";
 import type { Playback } from "./playback/playback.ts";
 import { END } from "./playback/playback.ts";
@@ -24,6 +25,7 @@ import { RunArchive } from "./run-archive.ts";
 import { replayedResult, storedResult } from "./run-result.ts";
 import type { DashboardSource } from "./source.ts";
 import { SessionTrades } from "./trades/session-trades.ts";
+import { hasStoredTrades, StoredTrades } from "./trades/stored-trades.ts";
 
 /** A run's folder. It is replayed once against its journal, and shown as far as that succeeds. */
 export class RecordedSource implements DashboardSource {
@@ -33,13 +35,15 @@ export class RecordedSource implements DashboardSource {
   readonly loaded: Promise<void>;
   readonly #options: ArchiveOptions;
   readonly #problems: string[] = [];
-  readonly #can: RunStatus["can"][number][] = [];
+  #can: RunStatus["can"][number][] = [];
   #phase: RunStatus["phase"] = "loading";
   #info: RunInfo | undefined;
   #clock: Playback["clock"] = { events: 0, nowNs: 0 };
   #feed: Playback["feed"] | undefined;
   /** The stored one, or else that of a backtest's replay. */
   #result: RunResult | undefined;
+  /** Set if nothing of a replay is shown. */
+  #storedTrades: StoredTrades | undefined;
 
   /** @throws {UserError} if the folder holds no run */
   constructor(options: ArchiveOptions, signal: AbortSignal) {
@@ -57,9 +61,14 @@ export class RecordedSource implements DashboardSource {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.loaded = this.#replay(signal, resolve)
       .catch((error: unknown) => {
+        // Only its end vouches for a backtest's rerun.
+        if (isBacktest(folder)) this.#dropReplay();
         this.#problems.push(`The run cannot be replayed${this.#feed ? " any further" : ""}: ${errorText(error)}`);
       })
-      .finally(() => (this.#phase = "ended"));
+      .finally(() => {
+        if (this.#feed === undefined && hasStoredTrades(folder)) this.#storedTrades = new StoredTrades(folder);
+        this.#phase = "ended";
+      });
     this.opened = Promise.race([promise, this.loaded]);
   }
 
@@ -73,7 +82,7 @@ export class RecordedSource implements DashboardSource {
 
   get trades(): DashboardSource["trades"] {
     const { folder } = this.#options;
-    return isSession(folder) ? new SessionTrades(folder) : this.#feed?.trades;
+    return isSession(folder) ? new SessionTrades(folder) : (this.#feed?.trades ?? this.#storedTrades);
   }
 
   get charts(): DashboardSource["charts"] {
@@ -90,6 +99,7 @@ export class RecordedSource implements DashboardSource {
       pace: null,
       can: hasSummary ? [...this.#can, "summary"] : this.#can,
       ...(this.#result?.summary.madeUp !== undefined && { hasMadeUpPrices: true }),
+      ...(this.#storedTrades !== undefined && { showsStoredTrades: true }),
       problems: this.#problems,
     };
   }
@@ -110,11 +120,17 @@ export class RecordedSource implements DashboardSource {
     return emptySnapshot(this.#options.folder, status, this.#info);
   }
 
+  #dropReplay(): void {
+    this.#feed = undefined;
+    this.#clock = { events: 0, nowNs: 0 };
+    this.#can = this.#can.filter((ability) => ability !== "seek");
+  }
+
   async #replay(signal: AbortSignal, onOpened: () => void): Promise<void> {
     const { folder, data, agents } = this.#options;
     if (isBacktest(folder) || isSession(folder)) {
       const playback = await (isBacktest(folder)
-        ? backtestPlayback(this.#options)
+        ? checkedBacktestPlayback(this.#options)
         : sessionPlayback(this.#options, { isThorough: true }));
       this.#clock = playback.clock;
       this.#feed = playback.feed;
@@ -128,7 +144,7 @@ export class RecordedSource implements DashboardSource {
     const directory = RunDirectory.open(folder);
     using journal = openIntact(directory.journal);
     const { outline, damage } = journal;
-    const { scenario, files } = outline.manifest;
+    const { scenario } = outline.manifest;
     const { end } = outline;
     const problems = this.#problems;
     const clock = (timeNs: number): string => formatTimeOfDay(scenario.start + timeNs, 3);
@@ -141,7 +157,16 @@ export class RecordedSource implements DashboardSource {
     if (scenario.desks.some(({ remote }) => remote))
       problems.push("Only the market is shown: its desks left no tapes in this folder.");
     const onKept = (sentence: string): void => void problems.push(sentence);
-    const { factories, recording } = await reloadFiles(scenario, files, data, { run: directory.path, agents, onKept });
+    const whereabouts = { run: directory.path, data, agents, onKept };
+    const { loaded, departure } = await reopenRun(journal.path, outline, { ...whereabouts, signal });
+    if (departure !== undefined) {
+      const shown =
+        departure.provenEvents === 0
+          ? "Only what the run has stored is shown."
+          : `The run is shown up to ${clock(departure.provenNs)}, and its result and report as they were stored.`;
+      problems.push(`${shown} ${departureText(departure, outline.manifest).replaceAll("\n", " ")}`);
+    }
+    if (loaded === undefined || departure?.provenEvents === 0) return;
     const onWorld = (world: World): void => {
       this.#clock = world.kernel;
       this.#feed = new DashboardFeed(world, { isThorough: true });
@@ -149,17 +174,8 @@ export class RecordedSource implements DashboardSource {
       if (damage === undefined) this.#can.push("fork");
       onOpened();
     };
-    const { departure } = await replayRun(journal.path, outline, {
-      factories,
-      recording,
-      clock: systemClock,
-      signal,
-      onWorld,
-    });
-    if (departure !== undefined)
-      problems.push(
-        `An earlier version made this run. From ${clock(departure.timeNs)} on it is shown under today's rules, not as it happened; tradeswarm replay names the rule.`,
-      );
+    const { factories, recording } = loaded;
+    await replayRun(journal.path, outline, { factories, recording, clock: systemClock, signal, onWorld, departure });
   }
 }
 

@@ -37,8 +37,6 @@ export function storedResult(folder: string, desk: string | null = null): RunRes
 
 /** For a backtest that was stored without a summary. A replay repeats its trades, but not its checks. */
 export function replayedResult(record: TrackRecord): RunResult {
-  // Its rules were those of its day, and no choice of the user's.
-  const findings = record.findings?.filter(({ check }) => check !== "rules") ?? [];
-  const results = resultsOf({ ...record, findings: [NOT_REPEATED, ...findings] });
+  const results = resultsOf({ ...record, findings: [NOT_REPEATED, ...(record.findings ?? [])] });
   return { summary: summaryOf(results), members: results.members };
 }

@@ -7,7 +7,10 @@ import type { ChartSource, TradeSource } from "../runs/dashboard/trades/trade-vi
 
 /** What a dashboard's server shows and controls: a simulation, a recorded run or a desk's process. */
 export interface DashboardSource {
-  readonly status: Pick<RunStatus, "phase" | "folder" | "pace" | "can" | "hasTour" | "hasMadeUpPrices" | "problems">;
+  readonly status: Pick<
+    RunStatus,
+    "phase" | "folder" | "pace" | "can" | "hasTour" | "hasMadeUpPrices" | "showsStoredTrades" | "problems"
+  >;
   /** The kernel's events so far. */
   readonly events: number;
   /** Undefined if the source has no journal to replay. */

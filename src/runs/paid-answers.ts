@@ -6,6 +6,7 @@ import type { Nanos } from "../core/units.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { DurableMap } from "../store/durable-map.ts";
 import type { Manifest } from "./manifest.ts";
+import { scenarioKey } from "./stored-scenario.ts";
 
 /** In a run's folder. The journal gets an answer only when it arrives in simulated time. */
 const ANSWERS_FILE = "model-answers.jsonl";
@@ -50,10 +51,7 @@ export function earlierAnswers(path: string, manifests: readonly Manifest[]): (f
   };
 }
 
-/** Leaves out the parameters that older runs lack: their paid answers stay usable as long as the questions are the same. */
+/** The paid answers of an earlier release's run stay usable as long as the questions are the same. */
 function courseOf({ scenario, files }: Manifest): string {
-  const course = [scenario, files.map(({ sha256 }) => sha256)];
-  return JSON.stringify(course, (key, value: unknown) =>
-    ["answerReader", "onlyIfAble", "atCloses"].includes(key) ? undefined : value,
-  );
+  return [scenarioKey(scenario), ...files.map(({ sha256 }) => sha256)].join(" ");
 }

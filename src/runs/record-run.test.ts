@@ -3,7 +3,8 @@ import { join } from "node:path";
 
 import { afterAll, describe, expect, test } from "vitest";
 
-import type { Agent, AgentFactory } from "../agents/port.ts";
+import { AgentActor } from "../agents/agent-actor.ts";
+import type { Agent, AgentFactory, AgentSetup } from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
 import type { RunEnd } from "../kernel/driver.ts";
 import { WallDriver } from "../kernel/wall-driver.ts";
@@ -14,16 +15,18 @@ import { FakeClock } from "../testing/fake-clock.ts";
 import { readAll } from "../testing/journal-samples.ts";
 import { RunsFolder, manifestOf, replay } from "../testing/recorded-run.ts";
 import { FEW, scenarioOf } from "../testing/scenario-text.ts";
+import type { World } from "../world/world.ts";
 import type { OperatorJournal } from "./journal-recorder.ts";
 import { Divergence } from "./journal-verifier.ts";
 import type { Recorded } from "./record-run.ts";
-import { readOutline } from "./replay-run.ts";
+import { readOutline, type Replayed } from "./replay-run.ts";
 
 const folder = new RunsFolder();
 afterAll(() => {
   folder[Symbol.dispose]();
 });
 
+const CROWD = scenarioOf({ population: FEW });
 const OWN = scenarioOf({ population: FEW, agents: ["{ file: ./own.ts, name: own, parameters: { mode: loud } }"] });
 
 /** An agent that does this three minutes after the start. */
@@ -33,6 +36,20 @@ function atThreeMinutes(act: (agent: Agent, market: Market) => unknown): AgentFa
     // The return value of a user's agent is unchecked.
     onTimer: (agent) => act(agent, market) as undefined,
   });
+}
+
+/** Adds that agent to a world without a guard, like one of our own actors: its failure ends the run. */
+function unguarded(act: (agent: Agent, market: Market) => unknown): { onWorld: (world: World) => Promise<void> } {
+  const onWorld = ({ kernel, markets, topics, peers }: World): Promise<void> => {
+    const handlers = atThreeMinutes(act)({ market: markets[0] } as AgentSetup);
+    kernel.add("own-1", new AgentActor("own-1", handlers, { markets, topics, peers }));
+    return Promise.resolve();
+  };
+  return { onWorld };
+}
+
+function replayUnguarded(journal: string, act: Parameters<typeof unguarded>[0], eventsMax?: number): Promise<Replayed> {
+  return replay(journal, { eventsMax, onWorld: (world) => void unguarded(act).onWorld(world) });
 }
 
 function entriesOf({ directory }: Recorded): ReturnType<typeof readAll>["entries"] {
@@ -123,8 +140,7 @@ describe("an actor that fails stops the run, which is written down whole", () =>
       "qtyLots is a whole number of at most 2^31 - 1, found 0.5",
     ],
   ])("one that %s", async (_name, act, event, reason) => {
-    const factories = { "./own.ts": atThreeMinutes(act) };
-    const { failure, summary, directory } = await folder.record(OWN, { factories });
+    const { failure, summary, directory } = await folder.record(CROWD, unguarded(act));
     expect(failure).toMatchObject({ actor: "own-1", event, timeNs: 180e9 });
     expect(failure?.message).toMatch(`own-1 failed at event ${summary.events} (${event}, 180000000000 ns): ${reason}`);
     expect(summary).toMatchObject({
@@ -138,26 +154,26 @@ describe("an actor that fails stops the run, which is written down whole", () =>
       failure: failure?.message,
     });
 
-    const again = await replay(directory.journal, { factories });
+    const again = await replayUnguarded(directory.journal, act);
     expect([again.proof, again.failure?.message]).toEqual(["equal", failure?.message]);
-    const before = await replay(directory.journal, { factories, eventsMax: summary.events - 1 });
+    const before = await replayUnguarded(directory.journal, act, summary.events - 1);
     expect([before.proof, before.failure]).toEqual(["partial", undefined]);
 
     // Mended since, or failing in another way: then the run is not the same any more.
-    const mended = { "./own.ts": atThreeMinutes(() => undefined) };
-    await expect(replay(directory.journal, { factories: mended })).rejects.toThrow(
+    await expect(replayUnguarded(directory.journal, () => undefined)).rejects.toThrow(
       /: it came to \d+ events, the run to \d+ \(own-1 failed/,
     );
-    const other = { "./own.ts": atThreeMinutes(() => "x") };
-    await expect(replay(directory.journal, { factories: other })).rejects.toThrow(
+    await expect(replayUnguarded(directory.journal, () => "x")).rejects.toThrow(
       /: it failed \(own-1 failed at .*\), the run failed \(/,
     );
   });
 
   test("a run that did not fail is not equal to a replay that does", async () => {
-    const { directory } = await folder.record(OWN, { factories: { "./own.ts": atThreeMinutes(() => undefined) } });
-    const failing = { "./own.ts": atThreeMinutes(() => 42) };
-    await expect(replay(directory.journal, { factories: failing })).rejects.toThrow(/^own-1 failed at event/);
+    const { directory } = await folder.record(
+      CROWD,
+      unguarded(() => undefined),
+    );
+    await expect(replayUnguarded(directory.journal, () => 42)).rejects.toThrow(/^own-1 failed at event/);
   });
 });
 

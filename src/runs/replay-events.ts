@@ -3,7 +3,8 @@ import { systemClock } from "../kernel/system-clock.ts";
 import type { World } from "../world/world.ts";
 import type { EventStream } from "./events/event-stream.ts";
 import { eventsOf } from "./events/event-stream.ts";
-import { reloadFiles } from "./inputs/load-files.ts";
+import { departed } from "./departure-text.ts";
+import { reopenRun } from "./reopen-run.ts";
 import type { Replayed, ReplayOptions } from "./replay-run.ts";
 import { readOutline, replayRun } from "./replay-run.ts";
 import { RunDirectory } from "./run-directory.ts";
@@ -19,6 +20,7 @@ export interface ReplayEventsOptions extends Pick<ReplayOptions, "untilNs" | "si
 
 /**
  * Replays a run's folder, checking it against its journal, and calls `join` once with its event stream.
+ * If today's rules do not repeat a run of an earlier edition, it stops at the last matching hash, and the result has a `departure`.
  * @throws {UserError} if the journal is damaged or a file of the run has changed
  * @throws {Divergence} at the first difference from the journal
  */
@@ -29,14 +31,13 @@ export async function replayEvents(
 ): Promise<Replayed> {
   const { journal, path } = RunDirectory.open(run);
   const outline = readOutline(journal);
-  const { factories, recording } = await reloadFiles(outline.manifest.scenario, outline.manifest.files, data, {
-    run: path,
-    agents,
-  });
+  const { loaded, departure } = await reopenRun(journal, outline, { run: path, data, agents, signal: limits.signal });
+  if (loaded === undefined) throw departed(`${run} cannot be replayed`, departure, outline.manifest);
   return replayRun(journal, outline, {
     ...limits,
-    factories,
-    recording,
+    factories: loaded.factories,
+    recording: loaded.recording,
+    departure,
     clock: systemClock,
     breakpoint: { beforeNs: fromNs, onReached: (world) => join(eventsOf(world), world) },
   });

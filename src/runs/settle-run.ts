@@ -6,10 +6,13 @@ import { type MatchedTrade, splitIntoBatches } from "../chain/settlement/netting
 import { UserError } from "../core/errors.ts";
 import { FEE_ACCOUNT } from "../market/ledger.ts";
 import type { World } from "../world/world.ts";
+import { departed } from "./departure-text.ts";
 import { accountNames } from "./events/account-names.ts";
 import type { EventStream } from "./events/event-stream.ts";
 import type { RunEvent } from "./events/run-event.ts";
 import { replayEvents, type ReplayEventsOptions } from "./replay-events.ts";
+import { readOutline } from "./replay-run.ts";
+import { RunDirectory } from "./run-directory.ts";
 
 export interface SettleRunOptions extends Pick<ReplayEventsOptions, "data" | "agents" | "signal"> {
   /** The most trades in one batch; 1,000 by default. */
@@ -120,7 +123,11 @@ async function matchedTrades(run: string, options: ReplayEventsOptions): Promise
     };
     stream.subscribe(collect, { sources: ["venue"], filter: ({ kind }) => kind === "trade" || kind === "charge" });
   };
-  const { world } = await replayEvents(run, join, options);
+  const { world, departure } = await replayEvents(run, join, options);
+  if (departure !== undefined) {
+    const { manifest } = readOutline(RunDirectory.open(run).journal);
+    throw departed(`${run} cannot be settled, because its trades cannot be made again`, departure, manifest);
+  }
   return { world, matched, trades, opening };
 }
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { beforeEach, expect, test } from "vitest";
+import { EDITION } from "../../src/core/edition.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
@@ -11,8 +12,8 @@ const STORED = join(import.meta.dirname, "runs/live");
 const CODE = gunzipSync(readFileSync(join(STORED, "holder.mjs.gz"))).toString();
 const TAPE = place.file("live/results/session-1.ndjson.gz");
 const FILLS = place.file("live/results/fills.ndjson");
-const WHOLE = ["submitOrder buy 0.10000 replay", "fill buy 0.10000 fills", "submitOrder sell 0.10000 replay"];
-const FROM_TAPE = WHOLE.map((row) => row.replace("replay", "tape"));
+const WHOLE = ["submitOrder buy 0.10000 recomputed", "fill buy 0.10000 fills", "submitOrder sell 0.10000 recomputed"];
+const FROM_TAPE = WHOLE.map((row) => row.replace("recomputed", "tape"));
 
 beforeEach(() => {
   rmSync(place.file("live"), { recursive: true, force: true });
@@ -33,7 +34,7 @@ async function exported(...args: string[]) {
 
 test("the log has the orders and the desk's own fill, with their dates, and says what may be off", async () => {
   const { code, rows, trading, gaps } = await exported();
-  expect({ code, trading, gaps }).toEqual({ code: 0, trading: WHOLE, gaps: ["1 corrected", "1 cutOff"] });
+  expect({ code, trading, gaps }).toEqual({ code: 0, trading: WHOLE, gaps: ["1 recomputed", "1 cutOff"] });
   const { timeNs, price, qty, fee, feeAsset, clientOrderId, fillId } = JSON.parse(
     readFileSync(FILLS, "utf8"),
   ) as Record<string, unknown>;
@@ -50,7 +51,6 @@ test("Parquet has the same amounts, and the filters take dates and agents", asyn
   expect((await exported("--from", "2026-12-28T10:32:17.125", "--agent", "holder")).trading).toEqual(WHOLE.slice(2));
   expect((await exported("--to", "2026-12-28")).rows).toEqual([]);
   expect((await place.run("export", "live/results", "--agent", "holdr")).stderr).toContain("did you mean");
-  expect((await place.run("export", "live/results", "--todays-rules")).stderr).toContain("only what happened");
 });
 
 test("a time of day is on the desk's day, also if it lies before the start, and the span is told", async () => {
@@ -84,7 +84,7 @@ test("changed code is not replayed, unless the original is named", async () => {
 test("where the replay decides otherwise, the log has what the tape says", async () => {
   writeFileSync(TAPE, gzipSync(gunzipSync(readFileSync(TAPE)).toString().replace("buy 0.10000", "buy 0.07000")));
   const { code, trading, gaps } = await exported();
-  expect({ code, gaps }).toEqual({ code: 3, gaps: ["1 differs", "1 cutOff"] });
+  expect({ code, gaps }).toEqual({ code: 3, gaps: ["1 recomputed", "1 differs", "1 cutOff"] });
   expect(trading).toEqual(FROM_TAPE.with(0, "submitOrder buy 0.07000 tape"));
 });
 
@@ -96,13 +96,13 @@ test("without its code, the log has the tape's own record", async () => {
 test("a trimmed session keeps its fills, and a fill that the next one books again counts once", async () => {
   renameSync(TAPE, TAPE.replace("session-1", "session-2"));
   const { code, trading, gaps } = await exported();
-  expect({ code, gaps }).toEqual({ code: 3, gaps: ["1 trimmed", "2 corrected", "2 cutOff"] });
+  expect({ code, gaps }).toEqual({ code: 3, gaps: ["1 trimmed", "2 recomputed", "2 cutOff"] });
   expect(trading).toEqual([WHOLE[1], WHOLE[0], WHOLE[2]]);
 });
 
 test.each([
-  [2, WHOLE, ["1 corrected", "1 cutOff"]],
-  [3, FROM_TAPE, ["1 trimmed", "1 cutOff"]],
+  [2, WHOLE, ["1 recomputed", "1 cutOff"]],
+  [3, FROM_TAPE, ["1 recomputed", "1 trimmed", "1 cutOff"]],
 ])("a tape that goes on in part %i is replayed only if nothing is missing", async (part, trading, gaps) => {
   const lines = gunzipSync(readFileSync(TAPE)).toString().split("\n");
   writeFileSync(TAPE, gzipSync(`${lines.slice(0, 9).join("\n")}\n`));
@@ -116,13 +116,40 @@ test("a damaged tape is named, and the others are exported", async () => {
   expect(await exported()).toMatchObject({
     code: 3,
     trading: [...WHOLE, WHOLE[1]],
-    gaps: ["1 corrected", "1 cutOff", "2 damaged"],
+    gaps: ["1 recomputed", "1 cutOff", "2 damaged"],
   });
 });
 
 test("a fill that a power cut has taken from the desk's file comes from the tape, and is counted", async () => {
   truncateSync(FILLS, 20);
   const { trading, summary } = await exported();
-  expect(trading[1]).toBe("fill buy 0.10000 replay");
+  expect(trading[1]).toBe("fill buy 0.10000 recomputed");
   expect(summary).toMatchObject({ fills: 0, fillsOnlyOnTape: 1 });
+});
+
+test("a fill that today's rules book otherwise than the desk did is in the log once, as it was stored", async () => {
+  writeFileSync(FILLS, readFileSync(FILLS, "utf8").replace('"qty":"0.10000"', '"qty":"0.04000"'));
+  const { trading } = await exported();
+  expect(trading.filter((row) => row.startsWith("fill"))).toEqual(["fill buy 0.04000 fills"]);
+});
+
+test.each([
+  [undefined, 3, "The stored result stands"],
+  [EDITION, 1, "differs at"],
+])("parity of a tape of edition %s that differs exits with %i", async (edition, code, words) => {
+  const tape = gunzipSync(readFileSync(TAPE)).toString().replace("buy 0.10000", "buy 0.07000");
+  writeFileSync(
+    TAPE,
+    gzipSync(edition === undefined ? tape : tape.replace('"format":1', `"format":1,"edition":${edition}`)),
+  );
+  const said = await place.run("parity", "live/results");
+  expect(said.stdout).toContain(words);
+  expect(said.code).toBe(code);
+});
+
+test("parity of a session whose code no longer loads says so, and that its result stands", async () => {
+  place.write("live/holder.mjs", `import "tradeswarm/core";\n${CODE}`);
+  const { code, stderr } = await place.run("parity", "live/results");
+  expect(stderr).toMatch(/cannot be run again.*stored result stands/s);
+  expect(code).toBe(3);
 });

@@ -79,8 +79,12 @@ const VIEWS: readonly View[] = [
     name: "trades",
     icon: <ChartCandlestick size={20} />,
     Content: paced(TradesView, 1_000),
-    applies: ({ run, desk, live }) =>
-      desk !== undefined || live.history.fills.length > 0 || run.mode === "PAPER" || run.mode === "LIVE",
+    applies: ({ run, desk, live, status }) =>
+      status.showsStoredTrades === true ||
+      desk !== undefined ||
+      live.history.fills.length > 0 ||
+      run.mode === "PAPER" ||
+      run.mode === "LIVE",
   },
   {
     name: "swarm",
@@ -119,12 +123,13 @@ const WITHOUT_REPLAY = new Set(["summary", "trades", "results"]);
 function viewsOf(flight: Flight): View[] {
   const { run, now, status } = flight;
   if (status.can.includes("list")) return [RUNS];
-  const hasOnlyReport = now.markets.length === 0 && status.phase === "ended" && status.can.includes("report");
+  const hasStored = status.can.includes("report") || status.showsStoredTrades === true;
+  const hasOnlyStored = now.markets.length === 0 && status.phase === "ended" && hasStored;
   const views = VIEWS.filter(
-    ({ name, applies }) => (!hasOnlyReport || WITHOUT_REPLAY.has(name)) && (applies?.(flight) ?? true),
+    ({ name, applies }) => (!hasOnlyStored || WITHOUT_REPLAY.has(name)) && (applies?.(flight) ?? true),
   );
   // A finished backtest opens on its result.
-  const opensOnResult = run.mode === "BACKTEST" && views.includes(RESULT);
+  const opensOnResult = (run.mode === "BACKTEST" || hasOnlyStored) && views.includes(RESULT);
   return opensOnResult ? [RESULT, ...views.filter((view) => view !== RESULT)] : views;
 }
 

@@ -51,7 +51,7 @@ export function TradeDetails({
   const paid = run.isOnBars === true ? chart && priceBeforeSplit(trade, chart) : undefined;
   const levels = (name: "stop" | "target"): string => {
     const prices = chart?.exits.flatMap((each) => each[name] ?? []);
-    if (prices === undefined) return UNKNOWN;
+    if (prices === undefined || status.showsStoredTrades === true) return UNKNOWN;
     return prices.length === 0 ? "None" : [...new Set([prices[0], prices.at(-1)])].map(plainText).join(", moved to ");
   };
   const [atEntry, atExit] = [entryMs, exitMs].map((timeMs) =>
@@ -115,7 +115,9 @@ export function TradeDetails({
         {own.length === 0 ? (
           chart && (
             <Empty title="No indicators">
-              They are kept for agents on bars. Decisions has what others saw at each order.
+              {status.showsStoredTrades === true
+                ? "They come from a replay of the run."
+                : "They are kept for agents on bars. Decisions has what others saw at each order."}
             </Empty>
           )
         ) : (

@@ -52,7 +52,8 @@ export function TradesView(): ReactNode {
   }, [trade?.key]);
   const timeText = (timeMs: number): string => momentText(run, list?.originMs ?? null, timeMs);
   const curve = list?.curve;
-  const curveTitle = run.isOnBars === true ? "P&L of the swarm" : "P&L over all starts";
+  const replayedTitle = run.isOnBars === true ? "P&L of the swarm" : "P&L over all starts";
+  const curveTitle = status.showsStoredTrades === true ? "P&L as stored" : replayedTitle;
   return (
     <>
       {list?.problems.map((problem) => (

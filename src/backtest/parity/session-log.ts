@@ -1,6 +1,7 @@
 // The compliance log of a paper or live desk.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isOfEarlierEdition } from "../../core/edition.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { FillText } from "../../runs/events/desk-fills.ts";
 import { rowsOf } from "../../runs/performance/sources/session-record.ts";
@@ -10,9 +11,9 @@ import { fillRowOf, type SessionRow, tapedRowOf, watchRows } from "./session-row
 
 /**
  * A row's evidence. `replay`: a replay that had decided all as on the tape. `tape`: the tape's own words for a decision.
- * `fills`: the desk's file of fills.
+ * `fills`: the desk's file of fills. `recomputed`: as `replay`, but by other rules than the session's.
  */
-export type Basis = "replay" | "tape" | "fills";
+export type Basis = "replay" | "recomputed" | "tape" | "fills";
 
 export interface LoggedRow extends SessionRow {
   readonly epoch: number;
@@ -27,7 +28,8 @@ export async function* sessionLog(
   const fills = new OwnFills(await readFills(desk.folder));
   const strategies = strategiesOf(desk);
   for (const session of desk.sessions) {
-    const { epoch } = session;
+    const { epoch, header } = session;
+    const basis = header !== undefined && isOfEarlierEdition(header) ? "recomputed" : "replay";
     /** What the replay has done since the last step. */
     const unproven: (SessionRow | FillText)[] = [];
     const keep = (row: SessionRow | FillText): void => void unproven.push(row);
@@ -35,7 +37,7 @@ export async function* sessionLog(
     for await (const { timeNs, decisions, isReplayed } of steps) {
       if (isReplayed) {
         for (const row of unproven.splice(0))
-          yield* "kind" in row ? [{ ...row, epoch, basis: "replay" } as const] : fills.booked(row, epoch);
+          yield* "kind" in row ? [{ ...row, epoch, basis } as const] : fills.booked(row, epoch, basis);
         continue;
       }
       yield* fills.until(epoch, timeNs);
@@ -75,19 +77,23 @@ class OwnFills {
   readonly #waiting: Set<FillRow>;
   /** By key, also those that are in the log already. */
   readonly #byKey: Map<string, FillRow[]>;
+  readonly #fillIds: ReadonlySet<string>;
 
   constructor(rows: readonly FillRow[]) {
+    this.#fillIds = new Set(rows.map(({ fillId }) => fillId));
     this.#waiting = new Set(rows);
     this.#byKey = Map.groupBy(rows, (row) => keyOf(row));
   }
 
   /** The row of a fill that the replay has booked. None if it is in the log: after a crash, a desk books it again. */
-  *booked(fill: FillText, epoch: number): Generator<LoggedRow> {
+  *booked(fill: FillText, epoch: number, basis: Basis): Generator<LoggedRow> {
     const same = this.#byKey.get(keyOf(fill));
-    if (same === undefined) {
+    // Other rules may share a fill out in another way, or make up a trade between two agents, so only a new id counts then.
+    const isNew = basis === "replay" || (fill.clientOrderId !== "" && !this.#fillIds.has(fill.fillId));
+    if (same === undefined && isNew) {
       // The file is not synced, so a power cut may have taken it. The exchange's report is on the tape.
       this.#byKey.set(keyOf(fill), []);
-      yield { ...fillRowOf(fill), epoch, basis: "replay" };
+      yield { ...fillRowOf(fill), epoch, basis };
     }
     const own = same?.find((row) => row.epoch <= epoch && this.#waiting.has(row));
     if (own !== undefined) yield this.#take(own);

@@ -5,7 +5,8 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { ActorFailure } from "../../kernel/actor-failure.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { exportSeries } from "../../data/recordings/export-series.ts";
-import { reloadFiles } from "../../runs/inputs/load-files.ts";
+import { departed, departureText } from "../../runs/departure-text.ts";
+import { reopenRun } from "../../runs/reopen-run.ts";
 import { Divergence } from "../../runs/journal-verifier.ts";
 import { type JournalOutline, readOutline, replayRun } from "../../runs/replay-run.ts";
 import { countText } from "../../runs/report/summary-section.ts";
@@ -16,7 +17,7 @@ import type { ExportCommandOptions } from "./export-options.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { ProgressBar, showRun } from "../shell/progress.ts";
-import { departureText, diverged } from "./proof-text.ts";
+import { diverged } from "./proof-text.ts";
 import { failed } from "../simulate/recorded-flight.ts";
 import { StdoutSink, isReaderGone } from "../shell/stdout-sink.ts";
 import { createTerminal } from "../shell/terminal.ts";
@@ -44,7 +45,7 @@ export async function exportSeriesCommand(run: string, options: ExportCommandOpt
   const { signal, release } = onInterrupt();
   try {
     const source = existsSync(stored) ? stored : join(scratch, SERIES_FILE);
-    if (source !== stored) await rebuild(source, { ...options, directory, outline, signal });
+    const isWhole = source === stored || (await rebuild(source, { ...options, directory, outline, signal }));
     if (signal.aborted) {
       terminal.log("interrupted: nothing was written");
       return ExitCode.interrupted;
@@ -54,7 +55,7 @@ export async function exportSeriesCommand(run: string, options: ExportCommandOpt
     if (out === undefined) for await (const bytes of createReadStream(path)) new StdoutSink().write(bytes as Buffer);
     else if (options.json === true) terminal.outJson({ rows, out, format });
     else terminal.out(`${countText(rows)} rows written to ${out}`);
-    return source !== stored && outline.end === undefined ? ExitCode.inconclusive : ExitCode.ok;
+    return isWhole ? ExitCode.ok : ExitCode.inconclusive;
   } catch (error) {
     if (isReaderGone(error)) return ExitCode.ok;
     if (error instanceof Divergence) throw diverged(run, error, outline.manifest);
@@ -73,20 +74,35 @@ function formatOf({ format, out, json }: ExportCommandOptions): string {
   return format ?? FORMATS[extname(out ?? "").toLowerCase()] ?? "csv";
 }
 
-/** Replays a run that has no series, because it was killed or an earlier version recorded it. */
+/** Replays a run that has no series, because it was killed or an earlier version recorded it. @returns whether it came to the run's end */
 async function rebuild(
   path: string,
   options: ExportCommandOptions & { directory: RunDirectory; outline: JournalOutline; signal: AbortSignal },
-): Promise<void> {
+): Promise<boolean> {
   const { directory, outline, signal, data, agents } = options;
-  const { scenario, files } = outline.manifest;
+  const { manifest, end } = outline;
   const terminal = createTerminal(options);
   terminal.log(`the run has no ${SERIES_FILE}: replaying it as far as its journal goes`);
-  const { factories, recording } = await reloadFiles(scenario, files, data, { run: directory.path, agents });
   const bar = new ProgressBar(terminal);
-  const flight = { factories, recording, signal, clock: systemClock, onProgress: showRun(bar, scenario) };
-  const { world, departure } = await replayRun(directory.journal, outline, flight).finally(() => bar.clear());
-  if (departure !== undefined) terminal.log(departureText(departure));
-  const isWhole = outline.end?.reason === "time" || outline.end?.reason === "idle";
-  writeSeries(path, world, isWhole ? world.endNs : world.kernel.nowNs);
+  const watching = { signal, onProgress: showRun(bar, manifest.scenario) };
+  try {
+    const { loaded, departure } = await reopenRun(directory.journal, outline, {
+      run: directory.path,
+      data,
+      agents,
+      ...watching,
+    });
+    if (loaded === undefined) throw departed("no series can be made", departure, manifest);
+    if (departure?.provenEvents === 0) throw departed("no series can be made", departure, manifest);
+    const { factories, recording } = loaded;
+    const flight = { factories, recording, departure, clock: systemClock, ...watching };
+    const { world } = await replayRun(directory.journal, outline, flight);
+    bar.clear();
+    if (departure !== undefined) terminal.log(`${departureText(departure, manifest)}\nThe series ends at that hash.`);
+    const hasRunOut = departure === undefined && (end?.reason === "time" || end?.reason === "idle");
+    writeSeries(path, world, hasRunOut ? world.endNs : world.kernel.nowNs);
+    return departure === undefined && end !== undefined;
+  } finally {
+    bar.clear();
+  }
 }

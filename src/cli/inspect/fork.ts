@@ -8,6 +8,7 @@ import type { JournalOutline, Replayed } from "../../runs/replay-run.ts";
 import type { Change } from "../../world/change.ts";
 import { answeredQuestion } from "../../kernel/external-input.ts";
 import { applyChange, isUnread } from "../../world/change.ts";
+import { withoutRemovedFields } from "../../world/scenario/removed-fields.ts";
 import type { World } from "../../world/world.ts";
 import { flyRecorded } from "../simulate/recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
@@ -34,7 +35,9 @@ export async function forkRun(parts: {
   const earlier = outline.changes.filter((change) => change.events <= events);
   const set = options.set.map((text) => ` --set ${shellWord(text)}`).join("");
   const manifest: Manifest = {
-    ...outline.manifest,
+    format: outline.manifest.format,
+    scenario: withoutRemovedFields(outline.manifest.scenario),
+    scenarioFile: outline.manifest.scenarioFile,
     files: loaded.files,
     startedAt: new Date().toISOString(),
     versions: currentVersions(),

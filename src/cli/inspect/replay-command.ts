@@ -2,16 +2,23 @@ import { relative } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
-import { reloadFiles } from "../../runs/inputs/load-files.ts";
+import { departed } from "../../runs/departure-text.ts";
+import { reopenRun } from "../../runs/reopen-run.ts";
 import { contestRuns } from "../../runs/kinds/run-files.ts";
 import { kindOf, runMeantBy } from "../../runs/kinds/run-kinds.ts";
-import { readOutline, replayRun } from "../../runs/replay-run.ts";
+import {
+  type Departure,
+  type JournalOutline,
+  readOutline,
+  type ReplayOptions,
+  replayRun,
+} from "../../runs/replay-run.ts";
 import { refuseContest, RunDirectory } from "../../runs/run-directory.ts";
 import { stateOf } from "../../runs/state.ts";
 import { forkRun } from "./fork.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar, showRun } from "../shell/progress.ts";
-import { departureText, proofOf, proofText } from "./proof-text.ts";
+import { departureProofOf, departureProofText, proofOf, proofText } from "./proof-text.ts";
 import { replayFailure } from "./replay-failure.ts";
 import { parsePoint } from "./replay-point.ts";
 import { stateText } from "./state-text.ts";
@@ -28,16 +35,12 @@ export interface ReplayCommandOptions {
   readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly runs: string;
-  /** Always refused. */
-  readonly rules?: string | true | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
 
 /** `tradeswarm replay <run>`, for a run of any kind. @returns the exit code */
 export async function replayCommand(path: string, options: ReplayCommandOptions): Promise<number> {
-  if (options.rules !== undefined)
-    throw new UserError("a replay takes its rules from the stored run, so it has no --rules: leave that out");
   const run = runMeantBy(path);
   const kind = kindOf(run);
   if (kind === undefined) return replayJournal(path, options);
@@ -77,7 +80,6 @@ async function replayJournal(run: string, options: ReplayCommandOptions): Promis
   const { manifest } = outline;
   const { scenario } = manifest;
   const point = until === undefined ? {} : parsePoint(until, scenario);
-  const loaded = await reloadFiles(scenario, manifest.files, data, { run: directory.path, agents: options.agents });
   const terminal = createTerminal({ quiet });
   announceStandIns(outline.manifest.scenario, terminal);
   for (const section of historySections(summarizeHistory(scenario))) terminal.log(sectionText(section));
@@ -85,21 +87,27 @@ async function replayJournal(run: string, options: ReplayCommandOptions): Promis
   const interrupt = onInterrupt();
   const startMs = performance.now();
   try {
-    const replayed = await replayRun(directory.journal, outline, {
-      factories: loaded.factories,
-      recording: loaded.recording,
-      clock: systemClock,
-      signal: interrupt.signal,
-      ...point,
-      onProgress: showRun(bar, scenario),
-    });
+    const { signal } = interrupt;
+    const watching = { signal, onProgress: showRun(bar, scenario) };
+    const whereabouts = { run: directory.path, data, agents: options.agents };
+    const { loaded, departure, trial } = await reopenRun(directory.journal, outline, { ...whereabouts, ...watching });
     bar.clear();
-    const isInterrupted = interrupt.signal.aborted;
-    const { departure } = replayed;
-    if (fork === true && !isInterrupted) {
-      if (departure !== undefined) terminal.log(departureText(departure));
-      return await forkRun({ run: name, outline, loaded, replayed, options, terminal, signal: interrupt.signal });
-    }
+    if (loaded === undefined) return reportDeparture(outline, departure, options);
+    if (departure !== undefined && !isProven(point, departure)) return reportDeparture(outline, departure, options);
+    const { factories, recording } = loaded;
+    const replayed =
+      (until === undefined ? trial : undefined) ??
+      (await replayRun(directory.journal, outline, {
+        factories,
+        recording,
+        clock: systemClock,
+        ...watching,
+        ...point,
+      }));
+    bar.clear();
+    const isInterrupted = signal.aborted;
+    if (fork === true && !isInterrupted)
+      return await forkRun({ run: name, outline, loaded, replayed, options, terminal, signal });
     const wallMs = performance.now() - startMs;
     const state = until === undefined ? undefined : stateOf(replayed.world);
     if (json === true) terminal.outJson({ ...proofOf(outline, replayed), wallMs, state });
@@ -110,8 +118,7 @@ async function replayJournal(run: string, options: ReplayCommandOptions): Promis
     if (isInterrupted) return ExitCode.interrupted;
     // A journal without an end proves what was asked for where it goes on beyond that.
     const isReached = outline.end !== undefined || replayed.world.kernel.nowNs < outline.lastTimeNs;
-    const isWhole = replayed.proof === "equal" || (departure !== undefined && outline.end !== undefined);
-    const isAsRequested = isWhole || (until !== undefined && isReached);
+    const isAsRequested = replayed.proof === "equal" || (until !== undefined && isReached);
     return isAsRequested ? ExitCode.ok : ExitCode.inconclusive;
   } catch (error) {
     throw replayFailure(error, directory, manifest);
@@ -119,4 +126,24 @@ async function replayJournal(run: string, options: ReplayCommandOptions): Promis
     bar.clear();
     interrupt.release();
   }
+}
+
+/** Whether a point lies no later than the last matching hash. Further events may have that hash's time. */
+function isProven(point: Pick<ReplayOptions, "untilNs" | "eventsMax">, departure: Departure): boolean {
+  const { untilNs = Infinity, eventsMax = Infinity } = point;
+  return eventsMax <= departure.provenEvents || untilNs < departure.provenNs;
+}
+
+/** @returns the exit code @throws {UserError} for a fork, whose first part would be made up */
+function reportDeparture(outline: JournalOutline, departure: Departure, options: ReplayCommandOptions): number {
+  const advice =
+    departure.provenEvents === 0
+      ? "no part of this run can be made again"
+      : `this run can be made again only as far as --until ${departure.provenEvents}`;
+  if (options.fork === true) throw departed(`--fork: ${advice}`, departure, outline.manifest);
+  const terminal = createTerminal(options);
+  if (options.json === true) terminal.outJson(departureProofOf(outline, departure));
+  else terminal.out(departureProofText(outline, departure));
+  if (options.until !== undefined) terminal.log(`--until: ${advice}`);
+  return ExitCode.inconclusive;
 }

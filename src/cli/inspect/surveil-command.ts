@@ -1,15 +1,18 @@
 import { ExitCode } from "../../core/errors.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { summarizeAlerts } from "../../runs/summary/alerts.ts";
-import { reloadFiles } from "../../runs/inputs/load-files.ts";
+import { departed, departureText } from "../../runs/departure-text.ts";
+import { reopenRun } from "../../runs/reopen-run.ts";
 import { readOutline, replayRun } from "../../runs/replay-run.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { alertsText } from "./alerts-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar, showRun } from "../shell/progress.ts";
-import { departureText } from "./proof-text.ts";
 import { replayFailure } from "./replay-failure.ts";
 import { createTerminal } from "../shell/terminal.ts";
+
+const NOTHING_TO_WATCH =
+  "no part of this run can be made again, so nothing was checked. Its report has the alerts of its own detectors";
 
 export interface SurveilCommandOptions {
   readonly agents?: string | undefined;
@@ -26,28 +29,35 @@ export async function surveilCommand(
   const directory = RunDirectory.open(run);
   const outline = readOutline(directory.journal);
   const { manifest } = outline;
-  const loaded = await reloadFiles(manifest.scenario, manifest.files, data, {
-    run: directory.path,
-    agents,
-  });
   const terminal = createTerminal({ quiet });
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();
   try {
-    const { world, departure } = await replayRun(directory.journal, outline, {
+    const watching = { signal: interrupt.signal, onProgress: showRun(bar, manifest.scenario) };
+    const { loaded, departure } = await reopenRun(directory.journal, outline, {
+      run: directory.path,
+      data,
+      agents,
+      ...watching,
+    });
+    if (loaded === undefined) throw departed(NOTHING_TO_WATCH, departure, manifest);
+    // "No alerts" would be a verdict on a run of which nothing was seen.
+    if (departure?.provenEvents === 0) throw departed(NOTHING_TO_WATCH, departure, manifest);
+    const { world } = await replayRun(directory.journal, outline, {
       factories: loaded.factories,
       recording: loaded.recording,
       surveillance: "all",
       clock: systemClock,
-      signal: interrupt.signal,
-      onProgress: showRun(bar, manifest.scenario),
+      departure,
+      ...watching,
     });
     bar.clear();
-    if (departure !== undefined) terminal.log(departureText(departure));
+    if (departure !== undefined) terminal.log(`${departureText(departure, manifest)}\nThe alerts end at that hash.`);
     const found = summarizeAlerts(world) ?? { alerts: [], dropped: 0 };
     if (json === true) terminal.outJson({ ...found, departure });
     else terminal.out(alertsText(found));
-    return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;
+    if (interrupt.signal.aborted) return ExitCode.interrupted;
+    return departure === undefined ? ExitCode.ok : ExitCode.inconclusive;
   } catch (error) {
     throw replayFailure(error, directory, manifest);
   } finally {

@@ -4,6 +4,9 @@ import { readBacktestManifest } from "../../backtest/replay/backtest-manifest.ts
 import { resultHash } from "../../backtest/orders/order-tape.ts";
 import { reloadInputs } from "../../backtest/replay/reload-inputs.ts";
 import { type BacktestRecord, openBacktest, runBacktest } from "../../backtest/run-backtest.ts";
+import { rerunBacktest } from "../../backtest/replay/rerun-backtest.ts";
+import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
+import { UserError } from "../../core/errors.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { BacktestFeed } from "./backtest-feed.ts";
 import type { Playback, RunLocation } from "./playback.ts";
@@ -18,8 +21,6 @@ import { SwarmQuestions } from "./swarm-questions.ts";
 
 /** Rows between two chances for the server to answer. */
 const SLICE_ROWS = 10_000;
-const DIFFERS =
-  "This replay differs from the recorded backtest, which only the result and the report show. tradeswarm replay says where.";
 
 type Loaded = BacktestSettings & BacktestInputs;
 
@@ -36,7 +37,25 @@ interface Rerun {
   readonly onFinished: (record: BacktestRecord) => void;
 }
 
-/** Repeats a backtest on bars, one row of its data at a time. @throws {UserError} if its files cannot be found as they were */
+/**
+ * Tries a backtest out if it is of an earlier edition, so that nothing is shown of a rerun that differs.
+ * @throws {UserError} if it differs
+ */
+export async function checkedBacktestPlayback(location: RunLocation): Promise<Playback> {
+  const manifest = readBacktestManifest(location.folder);
+  if (isOfEarlierEdition(manifest)) {
+    // The playback tells of kept code.
+    const whereabouts = { ...location, onKept: (): void => undefined };
+    const { difference } = await rerunBacktest(manifest, realpathSync(location.folder), whereabouts);
+    if (difference !== undefined) throw new UserError(`${difference.reason}. ${changedRulesText(manifest)}`);
+  }
+  return backtestPlayback(location);
+}
+
+/**
+ * Repeats a backtest on bars, one row of its data at a time.
+ * @throws {UserError} if its files cannot be found as they were; also from `advance`, if it ends with another result
+ */
 export async function backtestPlayback(location: RunLocation): Promise<Playback> {
   const manifest = readBacktestManifest(location.folder);
   const problems: string[] = [];
@@ -47,8 +66,9 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
   });
   let repeated: BacktestRecord | undefined;
   const onFinished = (record: BacktestRecord): void => {
-    if (resultHash(record) === manifest.result) repeated = record;
-    else problems.push(DIFFERS);
+    if (resultHash(record) !== manifest.result)
+      throw new UserError("its rerun differs from the stored result, and tradeswarm replay says where.");
+    repeated = record;
   };
   const rerun = { options: await load(), load, onFinished };
   const isSwarm = swarmOf(rerun.options.agent) !== undefined;

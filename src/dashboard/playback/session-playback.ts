@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { AgentFactory } from "../../agents/port.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
+import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
 import { errorText, UserError } from "../../core/errors.ts";
 import { findTapes } from "../../backtest/parity/parity.ts";
 import { TapedDesk } from "../../backtest/parity/rerun-session.ts";
@@ -23,6 +24,8 @@ interface Epoch {
   readonly path: string;
   readonly header: TapeHeader;
   readonly taped: TapedDesk;
+  /** For an earlier edition: a second desk that takes each step first, so that a step that differs is never shown. */
+  readonly scout: TapedDesk | undefined;
 }
 
 /** A paper desk's results are inside the run of its market. */
@@ -65,7 +68,7 @@ export async function sessionPlayback(
         desks[lane] = epoch.taped.desk;
       }
       try {
-        yield* steps(epoch.taped, growing ? follow(growing) : readTape(epoch.path));
+        yield* steps(epoch, growing ? follow(growing) : readTape(epoch.path));
       } catch (error) {
         problems.push(
           `Epoch ${number} of ${desk} is shown up to ${formatTimeOfDay(scenario.start + clock.nowNs, 3)}: ${errorText(error)}.`,
@@ -101,9 +104,12 @@ async function openEpoch(path: string, whereabouts: Whereabouts): Promise<Epoch>
   const [, header] = first;
   const { files, problems } = await locateCode(header.files, { ...whereabouts, run: realpathSync(dirname(path)) });
   if (problems.length > 0) throw new UserError(`The agents of ${header.desk} have changed`, { problems });
-  const factories = new Map<string, AgentFactory>();
-  for (const file of files) if (file.role === "agent") factories.set(file.name, await loadFreshAgent(file.path));
-  return { path, header, taped: new TapedDesk(header, factories) };
+  const open = async (): Promise<TapedDesk> => {
+    const factories = new Map<string, AgentFactory>();
+    for (const file of files) if (file.role === "agent") factories.set(file.name, await loadFreshAgent(file.path));
+    return new TapedDesk(header, factories);
+  };
+  return { path, header, taped: await open(), scout: isOfEarlierEdition(header) ? await open() : undefined };
 }
 
 /** Reads a tape as it grows, and yields undefined whenever it has caught up. */
@@ -117,13 +123,18 @@ async function* follow(tape: WrittenTape): AsyncGenerator<TapeLine | undefined> 
 }
 
 /** Yields the time of each event before the desk handles it, or Infinity while the next one is not written. */
-async function* steps(taped: TapedDesk, lines: AsyncIterable<TapeLine | undefined>): AsyncGenerator<number, void> {
+async function* steps(
+  { header, taped, scout }: Epoch,
+  lines: AsyncIterable<TapeLine | undefined>,
+): AsyncGenerator<number, void> {
   for await (const line of lines) {
     if (line === undefined) yield Infinity;
     else if (line[0] === "end") return;
-    else if (line[0] !== "step") taped.take(line);
+    else if (line[0] !== "step") for (const desk of [scout, taped]) desk?.take(line);
     else {
       const [, timeNs, spentNs, ...decisions] = line;
+      if (scout !== undefined && !isDeepStrictEqual(scout.step(timeNs, spentNs), decisions))
+        throw new UserError(`its replay differs there. ${changedRulesText(header).replace(/\.$/, "")}`);
       yield timeNs;
       if (!isDeepStrictEqual(taped.step(timeNs, spentNs), decisions))
         throw new UserError("its replay differs there, and tradeswarm parity says why");

@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Market } from "../../agents/market.ts";
 import type { FeatureSpec } from "../../desk/signal/features/feature-spec.ts";
-import type { JournalOutline, Replayed, ReplayOptions } from "../../runs/replay-run.ts";
+import type { JournalOutline, ReplayOptions } from "../../runs/replay-run.ts";
 import { replayRun } from "../../runs/replay-run.ts";
 import { FeatureSampler } from "./feature-sampler.ts";
 import type { FeatureTable } from "./feature-table.ts";
@@ -29,7 +29,6 @@ export interface FeatureRows {
 export interface SampledFeatures extends FeatureRows {
   /** Whether the journal vouches for all of it. */
   readonly isProven: boolean;
-  readonly departure?: Replayed["departure"];
 }
 
 /**
@@ -43,7 +42,7 @@ export async function sampleFeatures(
   { desk: name, everyNs, ...options }: SampleOptions,
 ): Promise<SampledFeatures> {
   const made: { sampler?: FeatureSampler } = {};
-  const { world, proof, departure } = await replayRun(path, outline, {
+  const { world, proof } = await replayRun(path, outline, {
     ...options,
     onWorld: ({ desks }) => {
       const desk = name === undefined && desks.length === 1 ? desks[0] : desks.find((each) => each.name === name);
@@ -61,5 +60,5 @@ export async function sampleFeatures(
   const { sampler } = made;
   if (sampler === undefined || sampler.specs.length === 0) throw new UserError(NO_FEATURES);
   sampler.finish(Math.min(world.kernel.nowNs, world.endNs));
-  return { table: sampler.table, specs: sampler.specs, markets: world.markets, isProven: proof === "equal", departure };
+  return { table: sampler.table, specs: sampler.specs, markets: world.markets, isProven: proof === "equal" };
 }

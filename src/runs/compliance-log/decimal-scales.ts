@@ -22,9 +22,17 @@ export class DecimalScales {
   readonly #assets: AssetTable;
   readonly #scales: Readonly<Record<Amount, Scale>>;
 
-  /** @throws {UserError} where amounts have more digits than a DECIMAL can have */
-  constructor(listed: readonly Listed[], assets: AssetTable) {
+  /**
+   * @param options `isWide` gives each column the scale of `WIDE_DECIMAL`, for a log in which some amounts come as text
+   * @throws {UserError} where amounts have more digits than a DECIMAL can have
+   */
+  constructor(listed: readonly Listed[], assets: AssetTable, { isWide = false } = {}) {
     this.#assets = assets;
+    if (isWide) {
+      const wide = { scale: GRID_SCALE_MAX, precision: DIGITS_MAX };
+      this.#scales = { price: wide, qty: wide, money: wide };
+      return;
+    }
     const grids = (pick: (one: Listed) => DecimalGrid): DecimalGrid[] => listed.map(pick);
     const quote = listed.map(({ quoteAsset }) => assets.assets[quoteAsset].decimals);
     this.#scales = {

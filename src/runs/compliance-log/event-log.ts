@@ -9,10 +9,12 @@ import type { RunEvent } from "../events/run-event.ts";
 import type { LogFilter } from "./log-filter.ts";
 import type { LogWriter } from "./log-row.ts";
 import { LogRow } from "./log-row.ts";
+import type { StoredEvent } from "./stored-rows.ts";
 
 const TIME_DIGITS = 9;
 const SEQUENCE = columnPlace("sequence");
 const TIME = columnPlace("time");
+const BASIS = columnPlace("basis");
 
 /** Listens to a run's event stream, numbers its events, and writes those that pass a filter as rows. */
 export class EventLog {
@@ -22,6 +24,8 @@ export class EventLog {
   /** What the writer threw, kept so that it is not blamed on the actor whose event it was. */
   failure: unknown = undefined;
   readonly #writer: LogWriter;
+  readonly #filter: LogFilter;
+  readonly #basis: "replay" | undefined;
   readonly #startNs: Nanos;
   /** By market. */
   readonly #listed: readonly Listed[];
@@ -29,13 +33,17 @@ export class EventLog {
   /** The time of the last row, which many share, as text. */
   #time = { ns: -1, text: "" };
 
-  constructor(world: World, filter: LogFilter, writer: LogWriter) {
+  /** @param basis marks the rows of the replay, in a log that goes on with stored ones */
+  constructor(world: World, filter: LogFilter, writer: LogWriter, basis?: "replay") {
     assert(world.kernel.events === 0, "a log begins with the run");
     this.#writer = writer;
+    this.#filter = filter;
+    this.#basis = basis;
     this.#startNs = world.scenario.start;
     this.#listed = world.markets.map((market) => world.listing(market).listed);
     const listener = (event: RunEvent): void => {
-      if (filter.passesEvent(event)) this.#write(event);
+      if (filter.passesEvent(event))
+        this.#write(event, event.market === undefined ? undefined : this.#listed[event.market]);
     };
     eventsOf(world).subscribe(listener, {
       sources: ["venue", "delivery", "desk"],
@@ -46,14 +54,25 @@ export class EventLog {
     });
   }
 
-  #write(event: RunEvent): void {
+  /** Adds a row after those of the replay. It passes the filter if one of the places where it may have happened does. */
+  addStored({ timeNs, kind, fields, listed, places }: StoredEvent): void {
+    this.rowsInAll++;
+    const event = { ...fields, timeNs, source: "venue", kind } as RunEvent;
+    const isWanted = (places.length === 0 ? [{}] : places).some((place) =>
+      this.#filter.passesHeader({ ...event, ...place }),
+    );
+    if (isWanted && this.#filter.passesEvent(event)) this.#write(event, listed);
+  }
+
+  #write(event: RunEvent, listed: Listed | undefined): void {
     const row = this.#row;
     row.clear();
-    row.listed = event.market === undefined ? undefined : this.#listed[event.market];
+    row.listed = listed;
     if (this.#time.ns !== event.timeNs)
       this.#time = { ns: event.timeNs, text: formatTimeOfDay(this.#startNs + event.timeNs, TIME_DIGITS) };
     row.values[SEQUENCE] = this.rowsInAll - 1;
     row.values[TIME] = this.#time.text;
+    row.values[BASIS] = this.#basis;
     for (const name in event) {
       const place = columnPlace(name);
       if (place >= 0) row.values[place] = event[name as keyof RunEvent] as LogRow["values"][number];

@@ -60,6 +60,8 @@ export interface RunStatus {
   readonly hasTour?: boolean;
   /** Set for a stored run whose summary says that its prices are made up. */
   readonly hasMadeUpPrices?: boolean;
+  /** Set for a run that cannot be replayed, whose trades and equity come from its files. */
+  readonly showsStoredTrades?: boolean;
   /** What is missing or damaged, in sentences. */
   readonly problems: readonly string[];
   /** When the server made the update, in Unix milliseconds. */

@@ -129,7 +129,11 @@ export const COLUMNS = [
   column("words", "json", "The record's int32 words, where its fields are not known or its instrument is not listed."),
   column("utc", "text", "Real desks: the date and time, in UTC."),
   column("epoch", "int", "Real desks: the number of the session, which is a desk from one start to the next."),
-  column("basis", "text", "Real desks: where the row comes from: `replay`, `tape` or `fills`."),
+  column(
+    "basis",
+    "text",
+    "Real desks, and simulations that today's rules do not repeat: where the row comes from: `replay`, `recomputed`, `tape`, `journal` or `fills`.",
+  ),
   column("strategy", "text", "Real desks: the strategy, or the swarm's member, of the agent in `by`."),
   column("clientOrderId", "text", "Real desks: the desk's id of the order."),
   column("fillId", "text", "Real desks: the exchange's id of the fill."),

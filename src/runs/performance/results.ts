@@ -142,8 +142,6 @@ function rankOf({ check, severity }: Finding, { record: { warmUp }, carry }: Evi
   if (check === "significance" && severity === "warning" && carry !== undefined) return 0.9;
   // Funding that was not paid is missing from every figure above the findings.
   if (check === "funding" && severity === "warning") return 0.6;
-  // Earlier rules may be the cause of the other warnings.
-  if (check === "rules") return 0.25;
   return Math.min(SEVERITIES.indexOf(severity), check === "history" || check === "universe" ? 0.5 : Infinity);
 }
 
