@@ -1,9 +1,8 @@
-import { once } from "node:events";
 import { extname } from "node:path";
-import { Worker } from "node:worker_threads";
+import { Tinypool } from "tinypool";
 import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
-import type { TrialAnswer, TrialJob } from "./trial-thread.ts";
+import type { TrialAnswer, TrialJob } from "./run-trial.ts";
 
 const THREAD = new URL(`./trial-thread${extname(import.meta.filename)}`, import.meta.url);
 const HEAP_MIB = 1_024;
@@ -11,33 +10,33 @@ const HEAP_MIB = 1_024;
 /** Runs one trial at a time in a thread, which can be ended even inside a built-in function that counts no steps. */
 export class TrialRunner implements AsyncDisposable {
   readonly #timeoutMs: number;
-  #worker: Worker | undefined;
+  #pool: Tinypool | undefined;
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
   }
 
   async run(job: TrialJob): Promise<TrialAnswer> {
-    if (this.#worker === undefined) {
-      this.#worker = new Worker(THREAD, {
-        env: { NODE_COMPILE_CACHE: sharedCompileCache() },
-        resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
-      });
-      await once(this.#worker, "message");
-    }
+    this.#pool ??= new Tinypool({
+      filename: THREAD.href,
+      name: "runTrial",
+      minThreads: 1,
+      maxThreads: 1,
+      env: { NODE_COMPILE_CACHE: sharedCompileCache() },
+      resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
+    });
+    // The start of a thread does not count against the trial's time.
+    await this.#pool.run(undefined, { name: "ready" });
     const signal = AbortSignal.timeout(this.#timeoutMs);
-    this.#worker.postMessage(job, []);
     try {
-      return (await once(this.#worker, "message", { signal }))[0] as TrialAnswer;
+      return (await this.#pool.run(job, { signal })) as TrialAnswer;
     } catch (error) {
-      const reason = signal.aborted ? `the trial took more than ${this.#timeoutMs / 1000} s` : messageOf(error);
-      await this[Symbol.asyncDispose]();
-      return { error: reason };
+      return { error: signal.aborted ? `the trial took more than ${this.#timeoutMs / 1000} s` : messageOf(error) };
     }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#worker?.terminate();
-    this.#worker = undefined;
+    await this.#pool?.destroy();
+    this.#pool = undefined;
   }
 }

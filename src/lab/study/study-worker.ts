@@ -1,6 +1,4 @@
 import { Console } from "node:console";
-import { parentPort, workerData } from "node:worker_threads";
-import { assert } from "../../core/assert.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Value } from "../../runs/performance/statistics/estimate.ts";
@@ -8,28 +6,26 @@ import { findStudy } from "../studies/registry.ts";
 import type { ArmTask } from "./run-study.ts";
 import { runHere } from "./run-study.ts";
 
-/** What a worker answers to a task. */
+/** Functions do not travel between threads, so a study goes by its name. */
+export interface StudyTask {
+  readonly study: string;
+  readonly task: ArmTask;
+}
+
+/** A `UserError` would lose its class and its problems on the way out of the thread, so it is sent as a refusal. */
 export type WorkerAnswer =
   | { readonly values: Readonly<Record<string, Value>> }
-  | { readonly refusal: string; readonly problems: readonly Problem[] }
-  | { readonly failure: string; readonly stack: string };
+  | { readonly refusal: string; readonly problems: readonly Problem[] };
 
-// A thread that runs arms of one study, as they come. Functions do not travel between threads, names do.
-if (parentPort !== null) serve(parentPort, findStudy(workerData as string));
+// stdout is for the result, and users' agents may print.
+globalThis.console = new Console(process.stderr);
 
-function serve(port: NonNullable<typeof parentPort>, study: ReturnType<typeof findStudy>): void {
-  // stdout is for the result, and users' agents may print.
-  globalThis.console = new Console(process.stderr);
-  const run = runHere(study);
-  port.on("message", (task: ArmTask) => {
-    run(task).then(
-      (values) => port.postMessage({ values } satisfies WorkerAnswer),
-      (error: unknown) => {
-        assert(error instanceof Error, "what is thrown is an error");
-        if (error instanceof UserError)
-          port.postMessage({ refusal: error.message, problems: error.problems } satisfies WorkerAnswer);
-        else port.postMessage({ failure: error.message, stack: error.stack ?? "" } satisfies WorkerAnswer);
-      },
-    );
-  });
+/** Runs one arm of a study in a thread of the pool. */
+export async function runArm({ study, task }: StudyTask): Promise<WorkerAnswer> {
+  try {
+    return { values: await runHere(findStudy(study))(task) };
+  } catch (error) {
+    if (error instanceof UserError) return { refusal: error.message, problems: error.problems };
+    throw error;
+  }
 }
