@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import pRetry from "p-retry";
 import { UserError } from "../../core/errors.ts";
 import type { AlertChannel, ChatService, Notification } from "../../desk/monitor/escalation.ts";
 import { isChat } from "../../desk/monitor/escalation.ts";
@@ -137,15 +138,23 @@ export class AlertSender {
   async #deliver(to: RemoteChannel, message: string): Promise<AlertOutcome> {
     const { firstPauseMs = FIRST_PAUSE_MS } = this.#options;
     const { signal } = this.#closing;
-    let pauseMs = 0;
-    for (let attempt = 0; attempt < ATTEMPTS_MAX && !signal.aborted; attempt++) {
-      if (attempt > 0) await pause(pauseMs, undefined, { signal }).catch(() => {});
+    let askedMs = 0;
+    const attempt = async (): Promise<AlertOutcome> => {
       const delivery = await deliverOnce(to, message, AbortSignal.any([signal, AbortSignal.timeout(ATTEMPT_MS_MAX)]));
       if (delivery.isDelivered) return "delivered";
       if (!delivery.mayTryAgain) return "failed";
-      pauseMs = Math.max(firstPauseMs * 2 ** attempt, Math.min(delivery.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX));
-    }
-    return "failed";
+      askedMs = Math.min(delivery.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX);
+      throw new Error("the alert was not delivered");
+    };
+    return await pRetry(attempt, {
+      retries: ATTEMPTS_MAX - 1,
+      minTimeout: firstPauseMs,
+      signal,
+      // A server may ask for a longer pause than the one that follows anyway.
+      onFailedAttempt: async ({ retriesLeft, retryDelay }) => {
+        if (retriesLeft > 0 && askedMs > retryDelay) await pause(askedMs - retryDelay, undefined, { signal });
+      },
+    }).catch(() => "failed" as const);
   }
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
+import pRetry from "p-retry";
 import type {
   AccountListener,
   Connector,
@@ -128,14 +128,26 @@ export async function patiently<T>(
   { signal, extraMs = 0 }: { readonly signal?: AbortSignal; readonly extraMs?: number } = {},
 ): Promise<T> {
   const untilMs = performance.now() + PATIENCE_MS + extraMs;
-  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+  let failure: unknown;
+  const attempt = async (): Promise<T> => {
     try {
       return await check();
     } catch (error) {
-      if (performance.now() > untilMs) throw error;
+      // p-retry would give up at a TypeError, and an order must still be canceled after a malformed answer.
+      failure = error;
+      throw new Error("the check has failed", { cause: error });
     }
-    await sleep(pauseMs, undefined, { signal });
-  }
+  };
+  return await pRetry(attempt, {
+    retries: Infinity,
+    minTimeout: 100,
+    maxTimeout: PAUSE_MS_MAX,
+    shouldRetry: () => performance.now() <= untilMs,
+    signal,
+  }).catch(() => {
+    signal?.throwIfAborted();
+    throw failure;
+  });
 }
 
 export function feesIn(asset: string, fills: readonly ExchangeFill[]): string {
