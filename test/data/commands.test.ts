@@ -41,7 +41,7 @@ test.each([
   ["export FILE -o FILE", "is an input file"],
   ["export FILE -o FILE.xlsx", "writes no .xlsx"],
   ["export FILE -o FILE.csv --from 2025", "it covers 2024-01-16 00:00 to"],
-  ["data import FILE -o FILE.tsd", "stored as Parquet"],
+  ["import FILE -o FILE.tsd", "stored as Parquet"],
   ["sql nonsense FILE -o FILE.csv", "syntax error"],
 ])("data %s fails and writes nothing", async (line, message) => {
   const path = fileOf(hoursCsv([0, 1]));

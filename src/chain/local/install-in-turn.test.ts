@@ -21,7 +21,7 @@ function emptyFolder(): { install: Install; start: () => Promise<unknown>; calls
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "npm"), NPM, { mode: 0o755 });
   const install = { ...CONTRACTS_INSTALL, folder };
-  const code = `import { installInTurn } from "${new URL("install-in-turn.ts", import.meta.url).href}";
+  const code = `import { installInTurn } from "${new URL("./install-in-turn.ts", import.meta.url).href}";
     const complaint = installInTurn(${JSON.stringify(install)});
     if (complaint !== undefined) throw new Error(complaint);`;
   const env = { ...process.env, PATH: folder + delimiter + process.env["PATH"] };

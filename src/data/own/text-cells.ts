@@ -31,6 +31,7 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
 
   const { headerAt, separator } = findHeader(head, place);
   const names = splitRow(head[headerAt], { separator }).fields;
+  if (head[headerAt].includes("\0")) throw new UserError(`${place}: its header is not UTF-8: ${UTF8_ADVICE}`);
   if (names.length >= FIELDS_MAX)
     throw new UserError(`${place}: has ${FIELDS_MAX} columns or more: save it as Parquet`);
   const rowsMax = rowsMaxOf(names.length);
