@@ -104,22 +104,6 @@ test("the step from paper to live keeps the perpetual and its leverage", async (
   expect(made?.next.join(" ")).toBe(`live ${place.file("buys.mjs")} ${where} --cash 500 --leverage 3 --confirm=buys`);
 });
 
-test("a start says so if it cannot read the scenario of the desk's last start, as after a later release", async () => {
-  const exchange = await TestExchange.start();
-  onTestFinished(() => exchange.close());
-  const command = createProgram(() => undefined).commands.find((each) => each.name() === "paper");
-  command?.parseOptions(`--exchange binance --address ${exchange.url} --symbol ETHUSDT`.split(" "));
-  const options = withExchangeFlags({ ...command?.opts(), desk: place.file("returned") });
-  const start = async () => (await planOfStrategy("paper", [place.file("buys.mjs")], options)).made;
-  const text = (await start())?.text ?? "";
-  place.write("returned/journal.db", "");
-
-  place.write("returned/scenario.yaml", text);
-  expect((await start())?.warnings).toEqual([]);
-  place.write("returned/scenario.yaml", `${text}ofLaterRelease: true\n`);
-  expect((await start())?.warnings).toEqual([expect.stringMatching(/scenario\.yaml cannot be read.*--one-budget/s)]);
-});
-
 test.each([
   ["run --exchange binance-usdm --leverage binance-usdm=3", "leverage: 3"],
   ["paper --exchange local --exchange local-usdm --leverage local-usdm=3", "leverage: 3"],

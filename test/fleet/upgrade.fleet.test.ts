@@ -28,7 +28,7 @@ async function expectPosition(market: ObservedMarket, host: DeskHost): Promise<v
 }
 
 describeWithPrograms(REDIS, "a desk that holds a position", () => {
-  test("goes from the first release to this version and back, on one host and by way of two", async (context) => {
+  test("goes from the first release to this version, on one host and by way of two, and cannot go back", async (context) => {
     const archive = ["archive", "-o", place.file("old.tar"), FIRST_RELEASE, "bin", "src", "package.json"];
     if (spawnSync("git", archive, { cwd: ROOT }).status !== 0) {
       process.stderr.write(`\nSKIPPED: this checkout lacks commit ${FIRST_RELEASE}, so not proven: upgrades\n`);
@@ -39,7 +39,7 @@ describeWithPrograms(REDIS, "a desk that holds a position", () => {
     const old = { command: [process.execPath, place.file("bin/tradeswarm.js")], flags: [] };
     const current = { flags: ["--no-dashboard"] };
     const { market, a, b } = await openPair();
-    for (const version of [old, current, old]) {
+    for (const version of [old, current]) {
       a.start(version);
       await expectPosition(market, a);
       await a.stop("SIGTERM");
@@ -52,7 +52,8 @@ describeWithPrograms(REDIS, "a desk that holds a position", () => {
     await b.stop("SIGTERM");
     expect([await b.start(current).end(), b.process.output]).toEqual([2, expect.stringContaining("desk on two hosts")]);
     rmSync(b.folder.file("pair.json"));
-    b.start(old);
+    expect([await b.start(old).end(), b.process.output]).toEqual([2, expect.stringContaining("format 16")]);
+    b.start(current);
     await expectPosition(market, b);
   });
 

@@ -1,4 +1,3 @@
-import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts";
 import { Workplace } from "../e2e/command-line.ts";
@@ -22,8 +21,4 @@ export default ({ market }) => ({ onBar(agent) {
   const { stdout } = await place.start("parity", "runs/latest", "--json").ended;
   const { candles } = JSON.parse(stdout) as { candles: BarComparison[] };
   expect(candles).toMatchObject([{ orders: 1, equal: 1, difference: null }]);
-
-  // An older version would send a saved order of this kind at once.
-  using journal = new DatabaseSync(place.file("desks/wavering-paper-local/journal.db"), { readOnly: true });
-  expect(journal.prepare("PRAGMA user_version").get()).toEqual({ user_version: 9 });
 });

@@ -11,7 +11,6 @@ test.each([
   ["ops/Dockerfile", `tradeswarm:${version}`],
   ["ops/kubernetes/kustomization.yaml", `newTag: ${version}`],
   ["docs/live/deployment.md", `tradeswarm:${version}`],
-  ["docs/live/upgrades.md", `This version is ${version}`],
 ])("%s names the package's version", (path, text) => {
   expect(readText(path)).toContain(text);
 });

@@ -2,6 +2,7 @@
 import { isLocal } from "../../connectors/local.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { StrategyTerms } from "../../live/desk/kept-terms.ts";
 import { standInQuotes } from "../../live/rehearsal/stand-in-market.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { describedByName } from "../../model/known-symbols.ts";
@@ -20,6 +21,8 @@ export interface ExistingDesk {
   readonly folder?: DeskFolder;
   /** That of its last start, if it can be read. */
   readonly scenario: Scenario | undefined;
+  /** Left out if it has not been started on this kind of account yet. */
+  readonly terms?: StrategyTerms | "unknown" | undefined;
 }
 
 /** A market that the desk follows for its price. */

@@ -3,6 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import { CHAT_SERVICES } from "../../desk/monitor/escalation.ts";
 import { strategy as strategySchema } from "../../world/scenario/desk-signal-schema.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import { withGroupsOff } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 
 const deskTerms = z.strictObject({
@@ -11,6 +12,7 @@ const deskTerms = z.strictObject({
   strategyBudgets: z.record(z.string(), z.number().positive()).optional(),
   notify: z.array(z.enum(CHAT_SERVICES)).optional(),
   telegramUser: z.int().positive().optional(),
+  offGroups: z.record(z.string(), z.string()).optional(),
 });
 
 /** What a command has settled at its start, in place of the fields of a desk's scenario. */
@@ -34,7 +36,9 @@ export function withTerms(scenario: Scenario, terms: Terms): Scenario {
       ? { ...group, capital: undefined }
       : group,
   );
-  return { ...scenario, agents, desks: scenario.desks.map((desk) => deskWithTerms(desk, terms[desk.name] ?? {})) };
+  const desks = scenario.desks.map((desk) => deskWithTerms(desk, terms[desk.name] ?? {}));
+  const offGroups = Object.values(terms).flatMap((own) => Object.entries(own.offGroups ?? {}));
+  return withGroupsOff({ ...scenario, agents, desks }, Object.fromEntries(offGroups));
 }
 
 export function deskWithTerms(desk: DeskSpec, terms: DeskTerms): DeskSpec {

@@ -9,6 +9,7 @@ import { differenceFindings, type FreqtradeFile, freqtradeFileOf } from "../../r
 import { loadIfItHas } from "../../runs/inputs/bar-desks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { runningAgents } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 
 type Group = Scenario["agents"][number];
@@ -22,7 +23,7 @@ const MAY_BE_FREQTRADES = /freqtrade|^(?![^]*(?:from|import) tradeswarm)/;
  * @throws {UserError} if such a file cannot be loaded
  */
 export async function differencesIn(scenario: Scenario, file: string, desks?: readonly string[]): Promise<Finding[]> {
-  const groups = scenario.agents.filter(({ desk = "" }) => desks?.includes(desk) ?? true);
+  const groups = runningAgents(scenario).filter(({ desk = "" }) => desks?.includes(desk) ?? true);
   const byPath = Map.groupBy(groups, (group) => resolve(dirname(file), group.file));
   const found = new Map<string, Finding>();
   for (const [path, ofFile] of byPath) {

@@ -5,6 +5,7 @@ import { withDesks } from "../../runs/inputs/bar-desks.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import type { ScenarioUse } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { brokerFilesOf } from "../../world/scenario/exchange-venues.ts";
 import { DESKS } from "../operate/find-desk.ts";
@@ -15,9 +16,9 @@ import type { DeskCode } from "../../live/code/desk-code.ts";
 export async function readDeskScenario(
   file: string,
   code: DeskCode,
-  { start, data }: Pick<LiveCommandOptions, "start" | "data"> = {},
+  { start, data, dropsRemovedFields = false }: Pick<LiveCommandOptions, "start" | "data"> & ScenarioUse = {},
 ): Promise<Scenario> {
-  const written = readSingleRun(file, undefined, start, { isOpenEnded: true, read: code.read });
+  const written = readSingleRun(file, undefined, start, { isOpenEnded: true, dropsRemovedFields, read: code.read });
   code.takeAgents([...written.agents.map((group) => group.file), ...brokerFilesOf(written)]);
   const scenario = await withDesks(written, file);
   if (scenario.desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);

@@ -46,7 +46,6 @@ export function namedSwarm(files: readonly string[], { weight, set = [] }: Strat
  * @throws {UserError} with the name of a member that would be refused alone
  */
 export async function openSwarm(swarm: Swarm, flags: StrategyFlags, listed?: readonly string[]): Promise<StrategyFile> {
-  if (flags.oneBudget === true) throw new UserError("--one-budget: the copies of a member always share one budget");
   const opened: OpenedMember[] = [];
   const given = flags.exchanges ?? [];
   const own = swarm.members.flatMap(({ exchanges }) => exchanges ?? []);

@@ -8,7 +8,7 @@ import { RehearsalEnd } from "../../live/rehearsal/rehearsal-end.ts";
 import { StandIns } from "../../live/rehearsal/stand-ins.ts";
 import { hasPlayMoney } from "../../connectors/local.ts";
 import { attendDesks } from "./attend-desks.ts";
-import { keepTerms } from "./kept-terms.ts";
+import { keepTerms } from "../../live/desk/kept-terms.ts";
 import { readDeskScenario } from "./live-scenario.ts";
 import { chatsOfDesk, settlePlan } from "./settle-terms.ts";
 import type { TradeOptions, TradePlan } from "./trade-plan.ts";

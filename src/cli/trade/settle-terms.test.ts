@@ -4,10 +4,16 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
-import { beginAnew, bindIfNew, marketOf, openJournalDatabase } from "../../store/desk-journal/journal-database.ts";
+import {
+  beginAnew,
+  bindIfNew,
+  marketOf,
+  openJournalDatabase,
+  raiseFormat,
+} from "../../store/desk-journal/journal-database.ts";
 import { checkScenario } from "../../world/scenario/check.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
-import { type AccountKind, keepTerms } from "./kept-terms.ts";
+import { type AccountKind, keepTerms } from "../../live/desk/kept-terms.ts";
 import { settlePlan, type TermsFlags } from "./settle-terms.ts";
 import { accountWarnings, scenarioLines } from "./terms-text.ts";
 
@@ -85,12 +91,12 @@ test("a new desk without cash starts with a warning, and is bound once its file 
   expect((await start(CASH)).budget).toBe(500);
 });
 
-test("a desk of an earlier release keeps the account and is told, until --cash bounds it for good", async () => {
+test("a desk from before terms were kept goes on with the whole account, until --cash bounds it for good", async () => {
   const { bind, start } = openDesk();
   bind("live");
   for (const started of [await start(CASH), await start(CASH)]) {
     expect(started.budget).toBeUndefined();
-    expect(started.warned).toMatch(/keeps the terms.*whole account.*add --cash 500 once/);
+    expect(started.printed).toContain("it may use the whole account (--cash bounds it)");
   }
   await start(CASH, { cash: 500 });
   expect(await start(CASH)).toMatchObject({ budget: 500, warned: "" });
@@ -113,11 +119,15 @@ test.each([undefined, 50_000])(
   },
 );
 
-test("damaged terms are asked for again, and never mean the whole account", async () => {
+test.each([
+  ["damaged", (path: string) => writeFileSync(path, "{")],
+  ["deleted", (path: string) => rmSync(path)],
+])("%s terms are asked for again, and never mean the whole account", async (_, spoil) => {
   const { folder, start } = openDesk();
   await start(CASH);
-  writeFileSync(folder.file("terms.json"), "{");
-  await expect(start(CASH)).rejects.toThrow(/terms\.json is damaged.*--cash/);
+  raiseFormat(folder.journal);
+  spoil(folder.file("terms.json"));
+  await expect(start(CASH)).rejects.toThrow(/terms\.json is damaged or gone.*--cash/);
   await start(CASH, { cash: 500 });
   expect((await start(CASH)).budget).toBe(500);
 });

@@ -1,6 +1,8 @@
 import { UserError } from "../../core/errors.ts";
 import { chatsOf, type ChatService } from "../../desk/monitor/escalation.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { type KeptTerms, strategyTermsOf, TERMS_FILE, TERMS_FORMAT } from "../../live/desk/kept-terms.ts";
+import { readTerms } from "../../live/desk/migrate-folder.ts";
 import { withLastListings } from "../../live/exchange-link/last-listings.ts";
 import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
@@ -11,7 +13,6 @@ import { evidentAsset, type StatedCash, statedCash } from "../../world/scenario/
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { divideBudget } from "./budget-shares.ts";
 import { type DeskTerms, deskWithTerms, type Terms, withTerms } from "./desk-terms.ts";
-import { type KeptTerms, readKeptTerms } from "./kept-terms.ts";
 import type { StartingDesk, TradeOptions, TradePlan } from "./trade-plan.ts";
 
 /** The options that set a desk's terms. */
@@ -48,13 +49,13 @@ export async function settlePlan(plan: TradePlan, flags: TermsFlags): Promise<Se
  */
 async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsFlags): Promise<SettledDesk> {
   const { spec, folder, account } = desk;
-  const found = account === undefined || flags.fresh === true ? undefined : readKeptTerms(folder, account);
-  const last = found === "damaged" ? undefined : found;
+  const found = account === undefined || flags.fresh === true ? undefined : readTerms(folder, account);
+  const last = found?.uses === "unknown" ? undefined : found;
   const isNew = found === undefined;
   const uses = usesOf(scenario, desk, flags, last);
-  if (found === "damaged" && (flags.cash ?? flags.wholeAccount) === undefined)
+  if (found?.uses === "unknown" && (flags.cash ?? flags.wholeAccount) === undefined)
     throw new UserError(
-      `${folder.file("terms.json")} is damaged, so it is not known how much ${spec.name} may trade: say it once more with --cash${account === "live" ? " or --whole-account" : ""}`,
+      `${folder.file(TERMS_FILE)} is damaged or gone, so it is not known how much ${spec.name} may trade: say it once more with --cash${account === "live" ? " or --whole-account" : ""}`,
     );
 
   // A simulated or paper account holds no more than the cash anyway, and a desk on margin has always kept to it.
@@ -74,8 +75,10 @@ async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsF
     strategyBudgets: shares.budgets,
     notify: flags.notify && withChats(spec, flags.notify),
     telegramUser: flags.telegramUser,
+    offGroups: scenario.offGroups,
   };
-  const kept = account && { account, uses, asset, given };
+  const strategy = strategyTermsOf({ ...spec, budget });
+  const kept = account && { format: TERMS_FORMAT, account, uses, asset, given, strategy };
   return { ...desk, terms, kept, isNew, stated, warnings: shares.warnings };
 }
 

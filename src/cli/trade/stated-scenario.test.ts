@@ -38,7 +38,7 @@ function swarm(desk: object | undefined, ofAnn?: object): string {
   const file = join(mkdtempSync(join(root, "s-")), "book.yaml");
   writeFileSync(
     file,
-    JSON.stringify({ members: { ann: { file: strategy(ofAnn) }, ben: { file: strategy(0) } }, desk }),
+    JSON.stringify({ members: { ann: { file: strategy(ofAnn) }, ben: { file: strategy(undefined) } }, desk }),
   );
   return file;
 }
@@ -116,7 +116,7 @@ test.each([
     strategies: [{ name: "dip", budget: 1_000, state: "shadow", criteria: { loss: "90" } }],
     monitor: { notify: ["slack"], breakers: [BREAKER], escalation: [WEBHOOK, { to: { kind: "log" } }] },
   });
-  expect(limitsOf(started)).toEqual(limitsOf(await start(strategy(0))));
+  expect(limitsOf(started)).toEqual(limitsOf(await start(strategy(undefined))));
   expect(parseScenario(started.yaml, "printed")).toEqual(started.scenario);
   expect(started.lines.join("\n")).not.toContain("secret");
   expect(said(started, "loosens")).toEqual([]);
@@ -290,7 +290,7 @@ test("a restart warns of a changed state and of guards that are gone", async () 
   const [guarded] = (
     await start(strategy({ state: "shadow", criteria: { loss: 5 }, monitor: { breakers: [BREAKER] } }))
   ).scenario.desks;
-  const [bare] = (await start(strategy(0))).scenario.desks;
+  const [bare] = (await start(strategy(undefined))).scenario.desks;
   expect(changedGuardWarnings(guarded, guarded)).toEqual([]);
   expect(changedGuardWarnings(guarded, bare)).toEqual([
     expect.stringMatching(/was shadow, and is now enabled.*sends its orders/),

@@ -199,7 +199,7 @@ function placeOf(path: string, fields: Fields): string {
   return path.replace("desks[0]", "desk").replace(/limits\[(\d+)\]/, (_, at) => `limits.${limits[Number(at)].limit}`);
 }
 
-function yamlOf(fields: object): string {
+export function yamlOf(fields: object): string {
   const document = new Document(fields, { aliasDuplicateObjects: false });
   visit(document, {
     Map: (_, map) => {

@@ -1,10 +1,10 @@
-import { existsSync } from "node:fs";
 import { join, parse, resolve } from "node:path";
 import { periodInUtc } from "../../core/bar-interval.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { DeskFolder, readText } from "../../live/desk/desk-folder.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { MADE_SCENARIO_FILE } from "../../live/desk/migrate-folder.ts";
 import { isLocal } from "../../connectors/local.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { arePairsOfCoins, carryDownloadArgs, downloadArgs, nextStep } from "../shell/next-step.ts";
@@ -16,12 +16,18 @@ import type { NamedExchange } from "./named-exchange.ts";
 import { openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { type MarketFile, readMarket, scenarioInMarket } from "./market-scenario.ts";
-import { CASH, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
+import {
+  CASH,
+  scenarioAtExchange,
+  simulatedScenario,
+  type ExistingDesk,
+  type StrategyScenario,
+} from "./strategy-scenario.ts";
 import { ownDaysOf } from "../../world/instrument-terms.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { parseScenario } from "../../world/scenario/parse.ts";
+import { existingDesk, scenarioOfLastStart } from "./last-start.ts";
 import { extraDataEndMs } from "./extra-data.ts";
-import type { Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
+import type { MadeScenario, Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
 import { codeOfStart, takeFiles } from "./start-code.ts";
 import { namedSwarm, openSwarm } from "./open-swarm.ts";
 import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
@@ -34,7 +40,6 @@ import { freqtradeText } from "../backtest/freqtrade-text.ts";
 import { differencesIn } from "./freqtrade-differences.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 
-const SCENARIO_FILE = "scenario.yaml";
 /** What the step to `live` risks, unless the paper desk had its own `--cash`. */
 const FIRST_LIVE_CASH = 500;
 /** Options of `live` that suit no desk that is started again by itself. */
@@ -137,30 +142,23 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   takeFiles(code, files);
   const options = { ...started, brokerFiles: joinedBrokerFiles(given, namedSwarm(files, given)) };
   code.takeAgents(Object.values(options.brokerFiles).map((path) => resolve(path)));
-  const strategy = await openStrategy(files, options);
-  const used = strategy.listings?.map(({ exchange }) => exchange) ?? exchanges;
-  checkTogether(mode, used);
-  const unpaced = (strategy.swarm?.opened ?? [strategy]).find(({ lacksInterval }) => lacksInterval);
-  if (mode === "live" && unpaced !== undefined && !isLocal(options))
-    throw new UserError(
-      `${unpaced === strategy ? file : `the member ${unpaced.name}`} names no interval: expected --interval, such as --interval 1h`,
-    );
-  if (strategy.swarm === undefined && options.rebalanceNow === true)
-    throw new UserError(`--rebalance-now is for the members of a swarm, and ${file} is alone`);
-  const existing = options.fresh === true ? undefined : existingDesk(folder);
-  if (strategy.swarm === undefined && existing?.scenario?.desks[0]?.swarm !== undefined)
-    throw new UserError(`${folder.path} is the desk of a swarm: start it with its members, or use another --desk`);
-  const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
-  const restart = { mode, path: folder.path, namesParts: typeof planOf(options).cash === "object" };
-  const warnings = existing?.scenario === undefined ? [] : checkRestart(existing.scenario, scenario, restart);
-  if (existing !== undefined && existing.scenario === undefined && existsSync(folder.file(SCENARIO_FILE)))
-    warnings.push(
-      `${folder.file(SCENARIO_FILE)} cannot be read, perhaps because a later release wrote it, so the terms of the last start are unknown. ` +
-        "Check the budget and the limits. If the desk had one budget for all symbols, or loss limits in per cent, start it once with --one-budget and those limits",
-    );
-  for (const last of existing?.scenario?.desks ?? []) warnings.push(...changedGuardWarnings(last, scenario.desks[0]));
-  if (existing === undefined && options.desk === undefined)
-    warnings.push(...earlierDeskWarnings(folder, prefix, scenario));
+  const existing = options.fresh === true ? undefined : existingDesk(folder, mode);
+  const cash = options.cash ?? (typeof existing?.terms === "object" ? existing.terms.budget : CASH);
+  const path = folder.file(MADE_SCENARIO_FILE);
+  let opened: Opened;
+  try {
+    opened = await openFiles({ mode, files, folder, cash, existing }, options);
+  } catch (error) {
+    if (!(error instanceof UserError) || existing?.scenario === undefined || options.printScenario === true)
+      throw error;
+    const last = await scenarioOfLastStart(error, { code, folder, account: mode, file: path }, options);
+    if (last === undefined) throw error;
+    const warning = `${error.describe()}\nUntil that is mended, the desk keeps its last options, apart from --cash and the loss limits`;
+    opened = { ...last, place: placeOf(exchanges, options), warnings: [warning], next: undefined };
+  }
+  const { scenario, yaml, ...shown } = opened;
+  const isBesideOthers = existing === undefined && options.desk === undefined;
+  const warnings = [...shown.warnings, ...(isBesideOthers ? earlierDeskWarnings(folder, prefix, scenario) : [])];
   const [{ name }] = scenario.desks;
   const results = options.results ?? folder.file("results");
   const again = [
@@ -172,17 +170,55 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
     ...(options.acceptDifferences === true ? ["--accept-differences"] : []),
   ];
   const text = `# To continue the same desk from this file: ${commandLine(again)}\n${yaml}`;
-  const made = {
-    path: folder.file(SCENARIO_FILE),
-    text,
-    cash: options.cash ?? CASH,
+  const next = mode === "live" ? ["parity", results] : shown.next;
+  const made = { ...shown, path, text, cash, warnings, results, next };
+  return { scenario, code, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
+}
+
+interface FilesOnDesk {
+  readonly mode: Mode;
+  readonly files: readonly string[];
+  readonly folder: DeskFolder;
+  readonly cash: number;
+  readonly existing: ExistingDesk | undefined;
+}
+
+type Opened = StrategyScenario & Pick<MadeScenario, "place" | "warnings" | "next">;
+
+/** Loads the files, and makes their desk's scenario. @throws {UserError} */
+async function openFiles(
+  { mode, files, folder, cash, existing }: FilesOnDesk,
+  options: TradeOptions & NamedExchange & { readonly exchanges: readonly string[] },
+): Promise<Opened> {
+  const [file] = files;
+  const strategy = await openStrategy(files, options);
+  const used = strategy.listings?.map(({ exchange }) => exchange) ?? options.exchanges;
+  checkTogether(mode, used);
+  const unpaced = (strategy.swarm?.opened ?? [strategy]).find(({ lacksInterval }) => lacksInterval);
+  if (mode === "live" && unpaced !== undefined && !isLocal(options))
+    throw new UserError(
+      `${unpaced === strategy ? file : `the member ${unpaced.name}`} names no interval: expected --interval, such as --interval 1h`,
+    );
+  if (strategy.swarm === undefined && options.rebalanceNow === true)
+    throw new UserError(`--rebalance-now is for the members of a swarm, and ${file} is alone`);
+  if (strategy.swarm === undefined && existing?.scenario?.desks[0]?.swarm !== undefined)
+    throw new UserError(`${folder.path} is the desk of a swarm: start it with its members, or use another --desk`);
+  const { scenario, yaml, lines } = await scenarioAtExchange(strategy, { ...options, cash }, existing);
+  const restart = { mode, path: folder.path, namesParts: typeof planOf(options).cash === "object" };
+  const warnings = existing?.scenario === undefined ? [] : checkRestart(existing.scenario, scenario, restart);
+  if (existing?.terms === "unknown")
+    warnings.push(
+      `nothing in ${folder.path} tells the loss limits of its last start, so the defaults hold, both in money and in per cent. Set your own with --limit`,
+    );
+  for (const last of existing?.scenario?.desks ?? []) warnings.push(...changedGuardWarnings(last, scenario.desks[0]));
+  return {
+    scenario,
+    yaml,
+    lines: [...lines, ...closeLines(strategy, scenario, options)],
     place: placeOf(used, options),
     warnings,
-    lines: [...lines, ...closeLines(strategy, scenario, options)],
-    results,
-    next: mode === "live" ? ["parity", results] : argsAfterPaper(files, strategy, options),
+    next: mode === "paper" ? argsAfterPaper(files, strategy, options) : undefined,
   };
-  return { scenario, code, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
 }
 
 /** They stand in for `--exchange` if each member names its own. Kept code can be read only once the folder is known. */
@@ -207,16 +243,6 @@ function checkTogether(mode: Mode, exchanges: readonly string[]): void {
     throw new UserError(
       `--exchange: ${local} has play money and made-up prices, so a live desk cannot have it beside ${real}`,
     );
-}
-
-function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
-  if (!existsSync(folder.journal)) return undefined;
-  try {
-    return { folder, scenario: parseScenario(readText(folder.file(SCENARIO_FILE)) ?? "", SCENARIO_FILE) };
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    return { folder, scenario: undefined };
-  }
 }
 
 /** What `--confirm` must say. */

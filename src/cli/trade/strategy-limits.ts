@@ -1,8 +1,9 @@
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { LIMITS, LOSS_LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
+import { LIMITS, type LimitTexts, LOSS_LIMITS, type LossKind, withSharesNamed } from "../../desk/model/limits.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import type { Scenario } from "../../world/scenario/schema.ts";
+import { stricter } from "../../runs/inputs/swarm-limits.ts";
+import type { ExistingDesk } from "./desk-currency.ts";
 import type { StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 
@@ -15,31 +16,22 @@ interface ChosenLimits {
   readonly switches: readonly string[];
 }
 
+type LossLimit = (typeof LOSS_LIMITS)[LossKind];
+
 /** None of the defaults holds back an order that closes a position for a stop or a kill. */
 export function limitsOf(
   strategy: StrategyFile,
-  { cash, limit = [] }: StrategyFlags & { readonly cash: number },
-  existing?: { readonly scenario: Scenario | undefined },
+  flags: StrategyFlags & { readonly cash: number },
+  terms: ExistingDesk["terms"],
 ): ChosenLimits {
-  const given = withSharesNamed(pairs("--limit", limit));
-  const names: string[] = LIMITS.map(({ name }) => name);
-  const unknown = Object.keys(given).find((name) => !names.includes(name));
-  if (unknown !== undefined)
-    throw new UserError(
-      `--limit: there is no limit ${unknown}${didYouMean(unknown, names) || `; expected one of ${names.join(", ")}`}`,
-    );
+  const given = givenLimits(flags);
   const losses: Record<string, unknown> = {};
   const switches: string[] = [];
-  const lastLimits = existing?.scenario?.desks[0]?.limits ?? [];
-  for (const { money, share, defaultPercent } of Object.values(LOSS_LIMITS)) {
-    if (money in given || share in given) continue;
-    // After a profit a share is the looser limit, so an existing desk gets it only if it had it.
-    const isShare = existing === undefined || lastLimits.some((last) => last.limit === share);
-    if (isShare) losses[share] = `${defaultPercent}%`;
-    else {
-      losses[money] = Number(((defaultPercent / 100) * cash).toPrecision(3));
-      switches.push(`--limit ${money}=${defaultPercent}%`);
-    }
+  for (const loss of Object.values(LOSS_LIMITS)) {
+    if (loss.money in given || loss.share in given) continue;
+    const standing = standingLimits(loss, flags.cash, terms);
+    Object.assign(losses, standing);
+    if (loss.money in standing) switches.push(`--limit ${loss.money}=${loss.defaultPercent}%`);
   }
   const all: Record<string, unknown> = {
     ...losses,
@@ -47,6 +39,44 @@ export function limitsOf(
     ...given,
   };
   return { limits: Object.entries(all).filter(([, value]) => value !== "none"), ofLosses: losses, given, switches };
+}
+
+/** Those of `--limit`, with a loss in per cent under the name of its share. @throws {UserError} */
+export function givenLimits({ limit = [] }: StrategyFlags): LimitTexts {
+  const given = withSharesNamed(pairs("--limit", limit)) as LimitTexts;
+  const names: string[] = LIMITS.map(({ name }) => name);
+  const unknown = Object.keys(given).find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw new UserError(
+      `--limit: there is no limit ${unknown}${didYouMean(unknown, names) || `; expected one of ${names.join(", ")}`}`,
+    );
+  return given;
+}
+
+/**
+ * The limit on one kind of loss at a start that does not set it. It is never looser than the default, nor than the last
+ * start's. It also keeps its unit, because a share is the looser limit after a profit, and an amount after a loss.
+ */
+function standingLimits(loss: LossLimit, cash: number, terms: ExistingDesk["terms"]): LimitTexts {
+  const { money, share } = loss;
+  const usualShare = `${loss.defaultPercent}%`;
+  if (terms === undefined) return { [share]: usualShare };
+  const usualAmount = defaultAmount(loss, cash);
+  if (terms === "unknown") return { [share]: usualShare, [money]: usualAmount };
+
+  const { budget, lossLimits } = terms;
+  const limits: Record<string, LimitTexts[string]> = {};
+  if (share in lossLimits) limits[share] = stricter(share, lossLimits[share], usualShare);
+  if (money in lossLimits) {
+    // The default amount is a part of the budget, and follows another `--cash`.
+    const wasDefault = Number(lossLimits[money]) === defaultAmount(loss, budget);
+    limits[money] = wasDefault ? usualAmount : stricter(money, lossLimits[money], usualAmount);
+  }
+  return Object.keys(limits).length > 0 ? limits : { [money]: usualAmount };
+}
+
+function defaultAmount({ defaultPercent }: LossLimit, cash: number): number {
+  return Number(((defaultPercent / 100) * cash).toPrecision(3));
 }
 
 export function orderRateOf({ symbols }: StrategyFile): number {

@@ -12,7 +12,6 @@ export interface StrategyFlags extends Omit<RunPlan, keyof ExchangeFlags>, Excha
   readonly printScenario?: boolean | undefined;
   readonly uncheckedKey?: boolean | undefined;
   readonly orders?: OrderWay | undefined;
-  readonly oneBudget?: boolean | undefined;
   readonly rebalanceNow?: boolean | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
   readonly waitForDisk?: true | undefined;
@@ -31,7 +30,6 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
   waitForDisk: ". Give its desk waitForDisk: true",
-  oneBudget: ". Give its desk strategies: [{ name: NAME, budget: 5000 }]",
   model: ". Give a group with advisers advice: { model: { name: NAME } }",
   modelBudget: ". Give a group with advisers advice: { budget: { usdPerDay: 5 } }",
   maxCost: ". Give a group with advisers advice: { budget: { usdInAll: 10 } }",
@@ -62,6 +60,8 @@ export function addStrategyFlags(command: Command): Command {
   // Known only so that its refusal can say why.
   if (isSimulated) all.push(sharedOption("holds").hideHelp());
   for (const option of all) command.addOption(option);
+  // An existing desk must restart although its service file has this removed option. For a new desk it is unknown.
+  if (own === "paper" || own === "live") command.addOption(new Option("--one-budget").hideHelp());
 
   const options = all.filter((option) => !BESIDE_SCENARIO[own].some((each) => each === option.attributeName()));
   if (!isStress) for (const option of options) option.helpGroup("with a strategy's file");
@@ -87,7 +87,6 @@ function startOptions(command: DeskCommand): Option[] {
   const printScenario = new Option("--print-scenario", "print the equivalent scenario file and exit");
   if (command === "run") return [printScenario];
   const atExchange = [
-    new Option("--one-budget", "from now on, let the copies on a desk of an earlier release share one budget"),
     new Option("--rebalance-now", "bring a swarm's members to their weights at this start, with sales if need be"),
     printScenario,
   ];

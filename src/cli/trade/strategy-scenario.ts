@@ -216,10 +216,10 @@ function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: 
   const { quote, market, desk = {}, existing } = surroundings;
   const { name, symbols, parameters, isPortfolio } = strategy;
   const { cash = CASH, duration, leverage } = flags;
-  const { limits, switches } = limitsOf(strategy, { ...flags, cash }, existing);
+  const { limits, switches } = limitsOf(strategy, { ...flags, cash }, existing?.terms);
   const division = divisionOf(strategy, flags, cash);
   const isDivided = division !== undefined;
-  const hasOneBudget = isDivided || sharesOneBudget(strategy, flags, existing);
+  const hasOneBudget = isDivided || sharesOneBudget(strategy, { ...flags, cash }, existing?.terms);
   const fields = {
     version: 1,
     name,
@@ -270,7 +270,7 @@ function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: 
         : [
             termLine(
               "",
-              "this desk keeps its rule: each symbol's copy counts only its own profit. To share one, add --one-budget once",
+              "this desk keeps its rule: each symbol's copy counts only its own profit. With another --cash they share one budget",
             ),
           ]),
       ...((leverage ?? 1) > 1
@@ -292,7 +292,7 @@ function buildSwarm(
 ): Generated {
   const { name, symbols } = strategy;
   const { cash = CASH, duration, leverage } = flags;
-  const { ofLosses, given } = limitsOf(strategy, { ...flags, cash }, existing);
+  const { ofLosses, given } = limitsOf(strategy, { ...flags, cash }, existing?.terms);
   const limits = { ...ofLosses, ...given } as LimitTexts;
   const division = divisionOf(strategy, flags, cash);
   const isDivided = division !== undefined;
@@ -405,18 +405,17 @@ function groupsOf(strategy: StrategyFile, { desk, leverage, markets, isDivided, 
   }));
 }
 
-/** A desk that has traded without one budget for all copies keeps its rule until it is told otherwise. @throws {UserError} */
+/** Copies that have each counted only their own profit go on so, until the desk gets another budget. @throws {UserError} */
 function sharesOneBudget(
   { symbols, isPortfolio }: StrategyFile,
-  { oneBudget = false, leverage = 1 }: StrategyFlags,
-  existing: ExistingDesk | undefined,
+  { cash, leverage = 1 }: StrategyFlags,
+  terms: ExistingDesk["terms"],
 ): boolean {
-  if (existing === undefined || oneBudget) return true;
-  if (existing.scenario?.desks[0]?.strategies.some(({ budget }) => budget !== undefined) === true) return true;
+  if (typeof terms !== "object" || terms.sharesBudget || terms.budget !== cash) return true;
   if (leverage <= 1) return false;
   if (isPortfolio || symbols.length === 1) return true;
   throw new UserError(
-    "--leverage above 1 needs one budget over all symbols, and on this desk each copy counts only its own profit: add --one-budget",
+    "--leverage above 1 needs one budget over all symbols, and on this desk each copy counts only its own profit: give it another --cash",
   );
 }
 

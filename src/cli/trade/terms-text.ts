@@ -39,14 +39,9 @@ export function scenarioLines(scenario: Scenario, desk: SettledDesk): string[] {
 /** What a desk's owner must know even under `--quiet`: that more than the stated cash is at risk. */
 export function accountWarnings(scenario: Scenario, { spec, kept, stated }: SettledDesk): string[] {
   if (kept?.account !== "live" || kept.uses === "wholeAccount" || marginedAssets(scenario).size > 0) return [];
-  const bound = `add --cash ${stated?.amount ?? "AMOUNT"} once`;
-  if (kept.uses === "earlier" && stated?.amount !== undefined && (spec.budget ?? Infinity) > stated.amount)
-    return [
-      `${spec.name} keeps the terms that it began with: it may use ${spec.budget === undefined ? "the whole account" : `its budget of ${spec.budget}`}, not only its cash of ${stated.amount} ${stated.asset}. To bound it, ${bound}${spec.budget === undefined ? "; to go on without this warning, add --whole-account once" : ""}`,
-    ];
   if (spec.budget !== undefined) return [];
   return [
-    `${spec.name} states no cash${stated === undefined ? "" : ` in ${stated.asset}`}, so it may use the whole account. To bound it, ${bound}; to go on without this warning, add --whole-account once`,
+    `${spec.name} states no cash${stated === undefined ? "" : ` in ${stated.asset}`}, so it may use the whole account. To bound it, add --cash ${stated?.amount ?? "AMOUNT"} once; to go on without this warning, add --whole-account once`,
   ];
 }
 

@@ -8,7 +8,8 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import { checkPlace, confirmedDesk, confirmedFolder, readDeskScenario } from "./live-scenario.ts";
-import type { AccountKind } from "./kept-terms.ts";
+import type { AccountKind } from "../../live/desk/kept-terms.ts";
+import { journalStateOf } from "../../live/desk/migrate-folder.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { codeOfStart } from "./start-code.ts";
@@ -20,6 +21,8 @@ export interface TradeOptions extends StrategyFlags, LiveCommandOptions {
   readonly wholeAccount?: boolean | undefined;
   readonly acceptDifferences?: boolean | undefined;
   readonly fresh?: boolean | undefined;
+  /** A removed option. Only the restart of an existing desk gets past it. */
+  readonly oneBudget?: boolean | undefined;
   readonly desks?: string | undefined;
   readonly runs?: string | undefined;
   readonly simulated?: boolean | undefined;
@@ -56,23 +59,40 @@ export interface MadeScenario {
   /** The folder of a live desk's results. */
   readonly results: string;
   /** The command to suggest at the end. */
-  readonly next: readonly string[];
+  readonly next: readonly string[] | undefined;
 }
 
 /** @throws {UserError} */
 export async function planOfScenario(mode: Mode, file: string, options: TradeOptions): Promise<TradePlan> {
+  const plan = await planWithoutRemovedFields(mode, file, options);
+  // For a new desk a removed field is an unknown one, so this reading refuses it.
+  if (plan.scenario.removedFields !== undefined && !continuesDesk(plan, options))
+    await readDeskScenario(file, plan.code);
+  return plan;
+}
+
+/** Whether a start goes on with a desk that has traded, and so may hold positions. */
+export function continuesDesk({ desks, simulation }: TradePlan, { fresh }: TradeOptions): boolean {
+  if (fresh === true || simulation !== undefined) return false;
+  return desks.some(({ folder, account }) => {
+    const journal = journalStateOf(folder);
+    return journal?.hasTraded === true && journal.account === account;
+  });
+}
+
+async function planWithoutRemovedFields(mode: Mode, file: string, options: TradeOptions): Promise<TradePlan> {
   if (options.byExchange !== undefined)
     throw new UserError(`--cash: expected one amount, since ${file} is a scenario: its desk's division has the parts`);
   if (mode === "live") {
     const code = codeOfStart(file, confirmedFolder(options), options);
-    const scenario = await readDeskScenario(file, code, options);
+    const scenario = await readDeskScenario(file, code, { ...options, dropsRemovedFields: true });
     const desk = confirmedDesk(scenario, options);
     checkPlace(scenario, options);
     const atExchange = options.paper === true ? "paper" : "live";
     return { scenario, code, desks: [{ ...desk, account: options.venue === undefined ? atExchange : undefined }] };
   }
   const code = DeskCode.ofFiles(file);
-  const scenario = await readDeskScenario(file, code);
+  const scenario = await readDeskScenario(file, code, { dropsRemovedFields: true });
   const count = scenario.desks.length;
   if (count > 1 && options.desk !== undefined)
     throw new UserError(`--desk: ${file} has ${count} desks, so name their parent folder with --desks`);

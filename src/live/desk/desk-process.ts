@@ -35,7 +35,9 @@ import type { Succession, SuccessionEvents } from "../standby/succession.ts";
 import { sharedFolder } from "../standby/succession.ts";
 import { Relisted, StartOver } from "../standby/start-over.ts";
 import { carriedOver } from "../../world/desk/earlier-desk.ts";
+import { whyCodeIsOff, withGroupsOff } from "../../world/scenario/off-groups.ts";
 import { DeskFolder } from "./desk-folder.ts";
+import { migrateFolder } from "./migrate-folder.ts";
 import { hasLostFolder, ownFolder, refuseIfDisowned } from "./folder-owner.ts";
 import { endError, FINER_GRID, HANDED_OVER, LAPSED, LOSSES, OVERSLEPT, REPLACED } from "./desk-ends.ts";
 
@@ -46,6 +48,8 @@ export interface DeskProcessOptions {
   readonly venues: DeskVenues;
   readonly isPaper?: boolean | undefined;
   readonly factories: ReadonlyMap<string, AgentFactory>;
+  /** Whether the desk starts without this group of agents if they cannot be made. */
+  readonly mayStartWithout?: ((group: string) => boolean) | undefined;
   /** What answers the questions of the desk's agents. */
   readonly services?: Services | undefined;
   /** The file that holds what the desk must not forget. */
@@ -214,7 +218,13 @@ export class DeskProcess {
     };
     try {
       venues.checkJournal?.(options.journal, journal.market);
-      const parts = { ...options, journal, isolation, openVenue: venues.openVenue };
+      const unmade: Record<string, string> = {};
+      const onUnmade = (group: string, error: UserError): string | undefined => {
+        if (options.mayStartWithout?.(group) !== true) return undefined;
+        unmade[group] = whyCodeIsOff(error);
+        return unmade[group];
+      };
+      const parts = { ...options, journal, isolation, onUnmade, openVenue: venues.openVenue };
       let desk = prepareDesk(scenario, parts);
       const { opened } = journal;
       const relisting = opened && venues.relistingFor?.(desk, opened);
@@ -236,6 +246,7 @@ export class DeskProcess {
       );
       if (lost.signal.aborted) throw endError(String(lost.signal.reason));
       if (market === undefined) return undefined;
+      migrateFolder(folder, log);
       if (journal.bind(market)) {
         if (desk.memory.lastNs > -Infinity)
           throw new StartOver(
@@ -248,7 +259,11 @@ export class DeskProcess {
         for (const entry of journal.earlier) memory.follow(entry);
         journal.restate(carriedOver({ ...relisting, to: desk, log }), memory.lastNs);
       }
-      process = new DeskProcess(options, { desk, folder, journal, succession, epoch });
+      // The tape's scenario says which groups were off.
+      process = new DeskProcess(
+        { ...options, scenario: withGroupsOff(scenario, unmade) },
+        { desk, folder, journal, succession, epoch },
+      );
       // Scripts wait for the first line.
       log(`${name} trades, epoch ${epoch}`);
       if (options.latch?.haltsEverything === true)

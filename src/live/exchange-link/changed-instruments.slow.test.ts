@@ -32,13 +32,6 @@ function moneyOf({ desk }: ConnectedDesk): string[] {
   );
 }
 
-function formatOf({ folder }: ConnectedDesk): unknown {
-  const database = connect(folder.journal);
-  const format = database.prepare("PRAGMA user_version").get()?.["user_version"];
-  database.close();
-  return format;
-}
-
 async function valued({ desk }: ConnectedDesk): Promise<void> {
   const { length } = desk.history.points;
   await eventually(() => expect(desk.history.points.length).toBeGreaterThan(length));
@@ -66,12 +59,11 @@ test.concurrent.each(SUBJECTS)(
     const stops = (): Promise<unknown[]> => rig.read(subject.product === "spot" ? "openOrders" : "openAlgoOrders");
     rig.exchange.inject(`grid symbol=ETHUSDT tick=0.5 lot=0.002 on=${subject.product}`);
     await restart(rig, ["ETHUSDT"]);
-    expect(formatOf(rig)).toBe(3);
     rig.wanted.push({ side: "buy", orderType: "market", qtyLots: 1_000, exits: { stopTicks: 5_960 } });
     await eventually(async () => expect(await stops()).toHaveLength(1));
     await valued(rig);
     const [resting, money] = [await stops(), moneyOf(rig)];
-    expect([formatOf(rig), Number(money[1]) > 20]).toEqual([7, true]);
+    expect(Number(money[1])).toBeGreaterThan(20);
     await expect(restart(rig, ["BTCUSDT"])).rejects.toThrow("removed instruments still have positions");
 
     // On spot the account's bitcoins come into view here, and go again below.

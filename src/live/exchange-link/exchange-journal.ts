@@ -29,6 +29,12 @@ export function isExchangeMarket(market: string): boolean {
   return MARKET.test(market);
 }
 
+/** The kind of account that a journal's market stands for. Undefined for a served market. */
+export function accountOfMarket(market: string): "live" | "paper" | undefined {
+  if (market.startsWith("live-")) return "live";
+  return market.startsWith("paper-") ? "paper" : undefined;
+}
+
 /** When the clock of a desk at real exchanges showed 0. In a served market it is 0. */
 export function originUnixMsOf(market: string): number {
   return Number(MARKET.exec(market)?.[1] ?? 0);

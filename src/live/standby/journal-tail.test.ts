@@ -7,7 +7,6 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { JournalTail, tailOf } from "../../store/desk-journal/journal-tail.ts";
 import { vacateLeadership } from "../../store/desk-journal/leadership.ts";
-import { formatOf } from "../../store/desk-journal/journal-database.ts";
 import { DeskJournalFile, type DeskJournalFileOptions } from "./desk-journal-file.ts";
 
 let folder = "";
@@ -129,14 +128,14 @@ test("a write that was cut short at any byte gives whole entries or none, whatev
   expect([...counts]).toEqual([0, 1, 2]);
 });
 
-test("an orderly end leaves no tail and no doubt, and a format that older releases refuse", async () => {
+test("an orderly end leaves no tail and no doubt", async () => {
   const { journal, grant } = await granted();
   writeAhead(journal, 2);
   await journal.close();
   expect(tails()).toEqual([]);
   expect((await opened()).read()).toEqual([grant, entryOf(2), WHOLE_END]);
   using database = new DatabaseSync(path());
-  expect([tailOf(path(), database), formatOf(database)]).toEqual([undefined, 15]);
+  expect(tailOf(path(), database)).toBeUndefined();
 });
 
 test("a tail that cannot be written says so once, and holds no order until the disk has it", () => {

@@ -12,6 +12,7 @@ import { endpointOf } from "../../llm/endpoint.ts";
 import { loadClient } from "../../llm/model-service.ts";
 import { checkAdviceOfGroup } from "../../world/own-agent.ts";
 import { reportsOf } from "../../world/scenario/check-desks.ts";
+import { runningAgents } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { loadIfItHas } from "./bar-desks.ts";
 import { advisersIn } from "../../agents/strategy/bar-settings.ts";
@@ -26,7 +27,7 @@ export interface AdvisedGroup {
 /** @param desk all if left out @throws {UserError} if a group's `advice` does not fit its file or its desk */
 export async function advisedGroupsOf(scenario: Scenario, file: string, desk?: string): Promise<AdvisedGroup[]> {
   const found: AdvisedGroup[] = [];
-  const groups = scenario.agents.filter((group) => group.desk === (desk ?? group.desk));
+  const groups = runningAgents(scenario).filter((group) => group.desk === (desk ?? group.desk));
   for (const [path, ofFile] of Map.groupBy(groups, (group) => resolve(dirname(file), group.file))) {
     const create = await loadIfItHas(path, /\badvisers\b/);
     if (create === undefined) continue;

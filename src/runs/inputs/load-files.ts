@@ -7,6 +7,7 @@ import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Service, Services } from "../../kernel/outside.ts";
 import { withStoredFiles } from "../../store/s3/mirror.ts";
+import { whyOff } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { WorldOptions } from "../../world/world.ts";
 import { loadAgent, modulesOf } from "./agent-modules.ts";
@@ -44,8 +45,8 @@ export async function loadFiles(
   const problems: Problem[] = [];
   const factories = new Map<string, AgentFactory>();
   const services: Record<string, Service> = { [MODEL_SERVICE]: modelService };
-  for (const [index, { file, timeout }] of scenario.agents.entries()) {
-    if (factories.has(file)) continue;
+  for (const [index, { name: group, file, timeout }] of scenario.agents.entries()) {
+    if (factories.has(file) || whyOff(scenario, group) !== undefined) continue;
     const path = resolve(dirname(scenarioFile), file);
     const agent = await loadAgent(path, timeout);
     if ("message" in agent) {

@@ -8,6 +8,7 @@ import { loadClient } from "../../llm/model-service.ts";
 import { probeAdviser, probeModel, requireModel } from "../../llm/probe.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
+import { whyOff } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { countText } from "../report/summary-section.ts";
 import { isPriced } from "../../agents/advice/check-payable.ts";
@@ -30,11 +31,13 @@ export interface ModelUser extends TraderSettings {
 }
 
 /** @param desk only those on this desk; by default those on all desks that run in this process */
-export function modelUsersOf({ population, desks }: Scenario, desk?: string): ModelUser[] {
+export function modelUsersOf(scenario: Scenario, desk?: string): ModelUser[] {
+  const { population, desks } = scenario;
   const names = desk === undefined ? desks.filter(({ remote }) => !remote).map(({ name }) => name) : [desk];
   return population.flatMap((group) => {
     const settings = traderSettingsOf(group);
     if (settings === undefined || !names.includes(group.desk ?? "")) return [];
+    if (whyOff(scenario, group.name) !== undefined) return [];
     return ["standIn", "mcp"].includes(settings.model.provider) ? [] : [{ ...settings, group: group.name }];
   });
 }

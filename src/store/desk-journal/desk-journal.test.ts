@@ -198,8 +198,8 @@ describe("what is refused", () => {
   test("another desk's journal, another version's, and any other database", () => {
     const database = opened();
     expect(problemOf(() => opened("beta"))).toBe("FILE is the journal of desk alpha, not of beta");
-    database.exec("PRAGMA user_version = 16");
-    expect(problemOf(() => opened())).toBe("FILE has format 16; this version reads formats 3 to 15");
+    database.exec("PRAGMA user_version = 17");
+    expect(problemOf(() => opened())).toBe("FILE has format 17; this version reads formats 3 to 16");
     database.exec("PRAGMA application_id = 9");
     expect(problemOf(() => opened())).toBe("FILE is a database, but no journal of a desk");
   });

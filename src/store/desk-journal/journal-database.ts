@@ -3,7 +3,7 @@ import { existsSync, linkSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { UserError } from "../../core/errors.ts";
 import { renameDurably, syncName } from "../durable-name.ts";
-import { JOURNAL_FORMAT, JOURNAL_FORMAT_MAX } from "./journal-format.ts";
+import { JOURNAL_FORMAT, JOURNAL_FORMAT_MIN } from "./journal-format.ts";
 
 /** Stands in the file's head, where `file` and SQLite's own tools show it: "tsdj". */
 const APPLICATION_ID = 0x7473646a;
@@ -208,7 +208,7 @@ function create(path: string, desk: string): void {
     database.prepare("INSERT INTO desk VALUES (1, ?, '')").run(desk);
     database.exec("INSERT INTO leader VALUES (1, 0, '', 0, '', 0)");
     database.exec(`PRAGMA application_id = ${APPLICATION_ID}`);
-    database.exec(`PRAGMA user_version = ${JOURNAL_FORMAT}`);
+    database.exec(`PRAGMA user_version = ${JOURNAL_FORMAT_MIN}`);
     database.close();
     removeOrphanedLog(path);
     linkSync(aside, path);
@@ -245,13 +245,19 @@ export function formatOf(database: DatabaseSync): number {
   return Number(database.prepare("PRAGMA user_version").get()?.["user_version"]);
 }
 
+/** Marks a journal as this version's, so that earlier releases refuse it. Only its leader may. @throws {Error} if the disk fails */
+export function raiseFormat(path: string): void {
+  using database = connect(path);
+  database.exec(`PRAGMA synchronous = FULL; PRAGMA user_version = ${JOURNAL_FORMAT}`);
+}
+
 /** @throws {UserError} unless it is a desk's journal that this version can read */
 export function checkFormat(path: string, database: DatabaseSync): void {
   const { id } = database.prepare("SELECT application_id AS id FROM pragma_application_id").get() as { id: number };
   const format = formatOf(database);
   if (id !== APPLICATION_ID) throw new UserError(`${path} is a database, but no journal of a desk`);
-  if (format < JOURNAL_FORMAT || format > JOURNAL_FORMAT_MAX)
+  if (format < JOURNAL_FORMAT_MIN || format > JOURNAL_FORMAT)
     throw new UserError(
-      `${path} has format ${format}; this version reads formats ${JOURNAL_FORMAT} to ${JOURNAL_FORMAT_MAX}`,
+      `${path} has format ${format}; this version reads formats ${JOURNAL_FORMAT_MIN} to ${JOURNAL_FORMAT}`,
     );
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { JournalCommits } from "./journal-commits.ts";
-import { connect, JOURNAL_PAGES_MAX } from "./journal-database.ts";
+import { connect, JOURNAL_PAGES_MAX, raiseFormat } from "./journal-database.ts";
 import { JournalFollower } from "./journal-follower.ts";
 import { JournalReplica } from "./journal-replica.ts";
 
@@ -32,7 +32,7 @@ function open() {
     const follower = new JournalFollower(path, database);
     return [follower.begin(), ...follower.read()].map((each) => each?.body).join("");
   };
-  return { replica, write, read, rows: () => database.prepare("SELECT 1 FROM entries").all().length };
+  return { path, replica, write, read, rows: () => database.prepare("SELECT 1 FROM entries").all().length };
 }
 
 test.each([
@@ -62,36 +62,24 @@ test("damaged changes leave the copy as it was", () => {
   expect(copy.read()).toBe("x");
 });
 
-test("a restatement replaces what came before, and is withheld from a host that would misread it", () => {
+test("a restatement replaces what came before", () => {
   const [leader, copy] = [open(), open()];
-  const older = { ...copy.replica.position, formatMax: 3 };
   leader.write("aKb");
-  expect(leader.replica.changesSince(older)).toBeDefined();
   leader.write(["c\nd", "e"]);
   copy.replica.apply(leader.replica.changesSince(copy.replica.position)!);
   expect(copy.read()).toBe("c\nde");
-  for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow("has format 4");
 });
 
-test.each([
-  ['{"kind":"sessionKept"}', 5],
-  ['{"kind":"ownDataKept"}', 8],
-  ['{"kind":"ownTextsKept"}', 13],
-  ['{"kind":"fundingOffset"}', 14],
-  ['{"kind":"hedgeKept","terms":{"size":1}}', 11],
-  ['{"kind":"hedgeKept","terms":{"size":1000}}', 14],
-  ['{"kind":"hedgeKept","terms":{"size":0.001}}', 14],
-  ['{"kind":"capitalKept","members":[{"name":"place"}]}', 10],
-  ['{"kind":"capitalKept","members":[{"place":"X"}]}', 11],
-  ['{"kind":"paymentsKept","receivedAt":[[],[]]}', 11],
-  ['{"kind":"deskOpened","barsFromOpening":[true]}', 9],
-  ['{"kind":"positionPlanned"}', 6],
-  ['{"kind":"strategySaved","trades":{"open":[]}}', 6],
-  ['{"kind":"orderPlaced","plan":{"carriedBy":1}}', 6],
-])("%s raises the format to %i for good", (entry, format) => {
+test("a copy gets its leader's format and no higher one, and a host that cannot read it gets nothing", () => {
   const [leader, copy] = [open(), open()];
-  const older = { ...copy.replica.position, formatMax: 4 };
-  leader.write([entry, '{"kind":"strategySaved"}']);
+  const older = { ...copy.replica.position, formatMax: 15 };
+  leader.write("a");
+  const { format: _format, ...ofEarlierRelease } = leader.replica.changesSince(copy.replica.position)!;
+  copy.replica.apply(ofEarlierRelease);
+  expect(copy.replica.changesSince(older)).toMatchObject({ format: 3 });
+
+  raiseFormat(leader.path);
+  leader.write("b");
   copy.replica.apply(leader.replica.changesSince(copy.replica.position)!);
-  for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow(`has format ${format}`);
+  for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow("has format 16");
 });

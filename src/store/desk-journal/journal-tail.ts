@@ -3,9 +3,8 @@ import { basename, dirname, join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { errorMessage } from "../../core/errors.ts";
 import { boundedFile } from "../bounded-read.ts";
-import { formatOf, lastStartingWith } from "./journal-database.ts";
+import { lastStartingWith } from "./journal-database.ts";
 import type { StoredEntry } from "./journal-follower.ts";
-import { FORMAT_WITH_TAIL } from "./journal-format.ts";
 import { bootId } from "./process-identity.ts";
 
 /** So much room is taken at once, so that a disk which fills up later still takes the usual writes. */
@@ -114,7 +113,7 @@ export interface Tail {
 
 /** @returns undefined if the journal's last leader has sent nothing ahead of the disk, or has ended in good order */
 export function tailOf(journal: string, database: DatabaseSync): Tail | undefined {
-  const last = formatOf(database) < FORMAT_WITH_TAIL ? undefined : lastStartingWith(database, '{"kind":"ahead');
+  const last = lastStartingWith(database, '{"kind":"ahead');
   const { epoch } = JSON.parse(last ?? "{}") as { readonly epoch?: number };
   if (epoch === undefined) return undefined;
   // First the file: a leader that still runs overwrites only what its journal has by then.

@@ -18,6 +18,8 @@ import { YamlSource } from "./yaml-source.ts";
 import { NEVER_NS } from "../../core/instants.ts";
 import { exchangesOf } from "./exchange-venues.ts";
 import { describeInstruments } from "./described-instruments.ts";
+import { withRemovalsNoted } from "./off-groups.ts";
+import { dropRemovedFields } from "./removed-fields.ts";
 
 /** Characters that a scenario may have. */
 export const SCENARIO_CHARS_MAX = 4_000_000;
@@ -25,6 +27,8 @@ export const SCENARIO_CHARS_MAX = 4_000_000;
 export interface ScenarioUse {
   /** Whether a simulated market without a `duration` runs for as long as one can. */
   readonly isOpenEnded?: boolean;
+  /** For an existing desk, which starts although its scenario has fields that only earlier releases knew. */
+  readonly dropsRemovedFields?: boolean;
 }
 
 const CHOICES_AT_A_GLANCE = 7;
@@ -49,6 +53,7 @@ export function parseScenario(
   const source = new YamlSource(text, file);
   if (member(source.value, "bridge") !== undefined && member(source.value, "chains") !== undefined)
     throw new UserError(`${file} is a scenario of two chains: start it with tradeswarm chain bridge ${file}`);
+  const removed = use.dropsRemovedFields === true ? dropRemovedFields(source.value) : [];
   // Compiling the schema takes longer than checking one scenario without.
   const result = scenarioSchema.safeParse(source.value, { error: expectation, jitless: true });
   if (!result.success) {
@@ -61,7 +66,7 @@ export function parseScenario(
   }
   const { scenario, findings } = checked(withDefaults(withBrokerFiles(result.data), source, use), readFile);
   if (findings.length > 0) throw refuse(file, findings, source);
-  return scenario;
+  return withRemovalsNoted(scenario, removed);
 }
 
 /** Gives each exchange that is a user's file its name. */

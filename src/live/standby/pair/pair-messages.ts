@@ -1,12 +1,12 @@
 // The host that listens sends a greeting, and the other one a request. After `follow` they take turns: the standby
 // sends a receipt, the leader an update. Greeting and requests must stay readable for every version.
 import { z } from "zod";
-import { JOURNAL_FORMAT } from "../../../store/desk-journal/journal-format.ts";
+import { JOURNAL_FORMAT_MIN } from "../../../store/desk-journal/journal-format.ts";
 import { changesSchema, positionSchema } from "../../../store/desk-journal/journal-replica.ts";
 import { agentsSchema } from "../../code/code-record.ts";
 
 /** Raise the first number when receipts or updates change. */
-export const PAIR_PROTOCOL = `1.${JOURNAL_FORMAT}`;
+export const PAIR_PROTOCOL = `1.${JOURNAL_FORMAT_MIN}`;
 /** Updates, renewals and retries per lease. */
 export const BEATS = 8;
 
