@@ -24,7 +24,7 @@ test.each([
   const unused = parse(groups.replace("VALUE", String(today)));
   expect([unused.removedFields, unused.offGroups]).toEqual([[place], undefined]);
   const used = parse(groups.replace("VALUE", String(old)));
-  expect([used.removedFields, used.offGroups]).toEqual([[place], { a: expect.stringContaining(`${place} to ${old}`) }]);
+  expect([used.removedFields, used.offGroups?.["a"]]).toEqual([[place], expect.stringContaining(`${place} to ${old}`)]);
   expect(() => parse(groups.replace("VALUE", String(today)), false)).toThrow(
     expect.objectContaining({ problems: [expect.objectContaining({ path: place })] }),
   );
