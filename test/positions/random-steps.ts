@@ -6,7 +6,7 @@ import type { Positions } from "./judge/wanted-calls.ts";
 import type { WantedPosition } from "./judge/wanted-position.ts";
 
 export interface Vocabulary {
-  /** Only `submit`, `close`, `target`, `cancel` and exits by price, which earlier releases have too. */
+  /** Only `submit`, `close`, `target`, `cancel` and exits by price. */
   readonly isBasic?: boolean;
   /** Nothing that takes minutes. */
   readonly isBrief?: boolean;
