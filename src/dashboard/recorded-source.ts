@@ -166,7 +166,11 @@ export class RecordedSource implements DashboardSource {
           : `The run is shown up to ${clock(departure.provenNs)}, and its result and report as they were stored.`;
       problems.push(`${shown} ${departureText(departure, outline.manifest).replaceAll("\n", " ")}`);
     }
-    if (loaded === undefined || departure?.provenEvents === 0) return;
+    if (loaded === undefined || departure?.provenEvents === 0) {
+      // Without markets, the page offers only the views of what is stored.
+      this.#info = { ...this.#info, markets: [] };
+      return;
+    }
     const onWorld = (world: World): void => {
       this.#clock = world.kernel;
       this.#feed = new DashboardFeed(world, { isThorough: true });

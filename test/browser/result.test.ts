@@ -66,3 +66,19 @@ test("a backtest without a stored summary gets one that sends the reader to its 
   await panel(await harness.open(`${url}&time=0`), "Price").waitFor();
   await panel(await harness.open(`${url}&view=results`), "Report").waitFor();
 });
+
+test("a backtest that cannot be run again shows its stored result, trades and equity", async () => {
+  const folder = harness.record("examples/swarm/faber.ts", [
+    "backtest",
+    "--data=examples/synthetic-1d.csv",
+    "--no-check",
+  ]);
+  const { url } = await harness.serve(["dashboard", folder, "--agents", harness.folder]);
+  const page = await harness.open(url);
+  await shows(page.getByRole("alert"), /cannot be replayed/);
+  await shows(panel(page, "Result"), /Net return/);
+  await button(page, "Trades").click();
+  await shows(panel(page, "Trades"), /\d+ trades/);
+  await panel(page, "P&L as stored").locator("canvas").waitFor();
+  expect(await page.getByRole("navigation").innerText()).not.toContain("Overview");
+});

@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 
 import { describe, expect, test } from "vitest";
 
+import { RecordedSource } from "../../src/dashboard/recorded-source.ts";
 import { readOutline } from "../../src/runs/replay-run.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { KillLatch } from "../../src/live/desk/kill-latch.ts";
@@ -56,6 +57,18 @@ describe("a run that today's rules do not repeat", () => {
     const commands = readAll(readFileSync(journal)).entries.filter(({ kind }) => kind === EntryKind.command);
     expect(rows).toMatchObject(commands.map(({ timeNs }) => ({ timeNs, source: "venue", basis: "journal" })));
     expect(code).toBe(3);
+  });
+
+  test("has no market in the dashboard, since no hash vouches for any of its replay", async () => {
+    const source = new RecordedSource(
+      { folder: place.file("flatten"), runs: place.path },
+      new AbortController().signal,
+    );
+    await source.loaded;
+    source.archive.close();
+    const status = { ...source.status, sentMs: 0, eventsPerSecond: 0, memoryBytes: 0, commands: [] };
+    expect(source.update(status).now).toMatchObject({ event: 0, markets: [] });
+    expect(status.can).toEqual([]);
   });
 
   test("fails if it claims today's rules", async () => {

@@ -42,7 +42,7 @@ export async function rerunBacktest(
     );
   } catch (error) {
     if (!(error instanceof UserError) || !isOfEarlierEdition(manifest)) throw error;
-    return { difference: { reason: `it cannot be run again: ${errorText(error)}` } };
+    return { difference: { reason: errorText(error) } };
   }
 
   const ordersMs = firstDifference(manifest.orders, tape.checkpoints);
