@@ -1,5 +1,4 @@
-// oxlint-disable-next-line no-restricted-imports -- A checksum is a pure function, and does no I/O.
-import { crc32 } from "node:zlib";
+import { crc32 } from "../../core/crc32.ts";
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { Side } from "../../model/side.ts";
