@@ -32,27 +32,24 @@ function emptyFolder(): { install: Install; start: () => Promise<unknown>; calls
   };
 }
 
-test.skipIf(process.platform === "win32")("processes that start together install the contracts once", async () => {
+test("processes that start together install the contracts once", async () => {
   const { install, start, calls } = emptyFolder();
   await Promise.all([start(), start(), start()]);
   expect([isWhole(install), calls()]).toEqual([true, 1]);
 });
 
-test.skipIf(process.platform === "win32")(
-  "an install that lacks a contract, or was interrupted, is made anew",
-  async () => {
-    const { install, start, calls } = emptyFolder();
-    await start();
-    rmSync(join(install.folder, "node_modules", install.files[3]));
-    expect(isWhole(install)).toBe(false);
-    await start();
-    expect([isWhole(install), calls()]).toEqual([true, 2]);
+test("an install that lacks a contract, or was interrupted, is made anew", async () => {
+  const { install, start, calls } = emptyFolder();
+  await start();
+  rmSync(join(install.folder, "node_modules", install.files[3]));
+  expect(isWhole(install)).toBe(false);
+  await start();
+  expect([isWhole(install), calls()]).toEqual([true, 2]);
 
-    // No process has so high an id.
-    mkdirSync(join(install.folder, ".setting-up"));
-    writeFileSync(join(install.folder, ".setting-up", "99999999-1"), "");
-    expect(isWhole(install)).toBe(false);
-    await start();
-    expect([isWhole(install), calls()]).toEqual([true, 3]);
-  },
-);
+  // No process has so high an id.
+  mkdirSync(join(install.folder, ".setting-up"));
+  writeFileSync(join(install.folder, ".setting-up", "99999999-1"), "");
+  expect(isWhole(install)).toBe(false);
+  await start();
+  expect([isWhole(install), calls()]).toEqual([true, 3]);
+});

@@ -2,7 +2,7 @@ import { extname } from "node:path";
 import { Tinypool } from "tinypool";
 import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
-import type { TrialAnswer, TrialJob } from "./run-trial.ts";
+import type { TrialAnswer, TrialJob } from "./trial-thread.ts";
 
 const THREAD = new URL(`./trial-thread${extname(import.meta.filename)}`, import.meta.url);
 const HEAP_MIB = 1_024;

@@ -1,4 +1,4 @@
-export { runTrial } from "./run-trial.ts";
+export { runTrial, type TrialAnswer, type TrialJob } from "./run-trial.ts";
 
 /** Answers once the thread has loaded its modules. */
 export function ready(): void {}
