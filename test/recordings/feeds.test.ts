@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { gunzipSync } from "node:zlib";
+import { crc32, gunzipSync } from "node:zlib";
 
 import { beforeAll, expect, test } from "vitest";
 
@@ -43,7 +43,7 @@ function ingest(
     const levels = frames.filter((frame) => frame.symbol === symbol).flatMap(({ bids, asks }) => [...bids, ...asks]);
     const [prices, qtys] = [levels.map(([price]) => price), levels.map(([, qty]) => qty)];
     const decimals = { priceDecimals: decimalsOf(prices), qtyDecimals: decimalsOf(qtys) };
-    return { tick: gridOf(prices), lot: gridOf(qtys), ...decimals };
+    return { tick: gridOf(prices), lot: gridOf(qtys), ...decimals, crc32 };
   });
   const markets = grids.map((wire) => ({ streams: ["levels"] as const, wire }));
   const feed = new IngestedFeed(rules, markets, options.levelsMax);

@@ -1,4 +1,3 @@
-import { crc32 } from "../../core/crc32.ts";
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { Side } from "../../model/side.ts";
@@ -11,11 +10,13 @@ export interface WireNumbers {
   /** Decimals that the venue writes, be they zeroes; Kraken's checksums contain them all. */
   readonly priceDecimals: number;
   readonly qtyDecimals: number;
+  /** That of `node:zlib`. It is handed in because a desk also runs in a browser. */
+  readonly crc32: (text: string) => number;
 }
 
 /** @returns the checksum of the book's best levels, an int32, as the venue makes it */
 export function bookChecksum(kind: "okx" | "kraken", book: LevelBook, numbers: WireNumbers): number {
-  return crc32(kind === "okx" ? okxText(book, numbers) : krakenText(book, numbers)) | 0;
+  return numbers.crc32(kind === "okx" ? okxText(book, numbers) : krakenText(book, numbers)) | 0;
 }
 
 const OKX_LEVELS = 25;

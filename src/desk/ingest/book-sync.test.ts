@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 
 import { decimalGrid } from "../../core/decimal.ts";
@@ -125,7 +126,7 @@ test("a crossed book is none, but in an auction", () => {
 });
 
 test("OKX sends 0 where it has no checksum; any other one that is wrong ends the book", () => {
-  const wire = { tick: decimalGrid("1"), lot: decimalGrid("1"), priceDecimals: 0, qtyDecimals: 0 };
+  const wire = { tick: decimalGrid("1"), lot: decimalGrid("1"), priceDecimals: 0, qtyDecimals: 0, crc32 };
   const { notes, take } = follow(FEED_RULES.okx, { wire });
   take({ ...whole(10), checksum: 0 });
   take({ ...change(0, 11, 10), checksum: 1 });
