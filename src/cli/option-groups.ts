@@ -31,7 +31,7 @@ export const OPTION_TOPICS: Readonly<Record<string, string>> = {
     "columns time-zone date-order decimal-mark stamps price-scale funding-unit funding-interval funding-columns funding-time-zone",
   "Language models": "model model-option model-budget trader budget max-cost max-tokens confirm-cost",
   Accounts: "account public-key permission",
-  Running: "duration start pace seed rules workers no-cache dry-run resume fresh",
+  Running: "duration start pace seed workers no-cache dry-run resume fresh",
   Desk: "desk desks kept-code take-over watched supervise no-supervise bus",
   Standby: "standby peer listen lease lease-time without-standby",
   Monitoring: "dashboard no-dashboard demo notify telegram-user tell-alerts metrics traces",

@@ -3,18 +3,10 @@ import type { UserError } from "../../core/errors.ts";
 import type { RemovedField } from "./removed-fields.ts";
 import type { Scenario } from "./schema.ts";
 
-/** What a desk's start adds to a scenario. */
-export interface WithOffGroups {
-  /** Why each group is off, by its name. */
-  readonly offGroups?: Readonly<Record<string, string>> | undefined;
-  /** The places of the removed fields that the scenario's text still has. */
-  readonly removedFields?: readonly string[];
-}
-
 /** A reason goes into an alert, and onto the command line of the desk's process. */
 const PROBLEM_CHARS_MAX = 500;
 
-export function whyOff({ offGroups = {} }: WithOffGroups, group: string): string | undefined {
+export function whyOff({ offGroups = {} }: Scenario, group: string): string | undefined {
   return Object.hasOwn(offGroups, group) ? offGroups[group] : undefined;
 }
 
