@@ -5,6 +5,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { beforeEach, expect, test } from "vitest";
 import { EDITION } from "../../src/core/edition.ts";
+import { sessionPlayback } from "../../src/dashboard/playback/session-playback.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
@@ -152,4 +153,9 @@ test("parity of a session whose code no longer loads says so, and that its resul
   const { code, stderr } = await place.run("parity", "live/results");
   expect(stderr).toMatch(/cannot be run again.*stored result stands/s);
   expect(code).toBe(3);
+});
+
+test("the dashboard says which parts of such a session its tape does not vouch for", async () => {
+  const { problems } = await sessionPlayback({ folder: place.file("live/results"), runs: place.path }, {});
+  expect(problems).toEqual([expect.stringContaining("the terms of its stops are worked out by today's rules")]);
 });

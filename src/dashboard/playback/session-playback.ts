@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { z } from "zod";
 import type { AgentFactory } from "../../agents/port.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
@@ -13,11 +14,13 @@ import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { locateCode } from "../../runs/inputs/load-files.ts";
 import type { Whereabouts } from "../../runs/inputs/moved-files.ts";
-import { isPaperAccount } from "../../runs/kinds/run-files.ts";
+import { isPaperAccount, readRunJson } from "../../runs/kinds/run-files.ts";
 import type { Playback, RunLocation } from "./playback.ts";
 import { RESULT_FILES } from "../../runs/summary/session-results.ts";
-import { readText } from "../../live/desk/desk-folder.ts";
 import { capitalOf } from "../../live/results/desk-results.ts";
+
+const RECOMPUTED =
+  "An earlier release ran this desk. Its agents' decisions are checked against its tape, while the terms of its stops are worked out by today's rules.";
 
 /** One desk, from one start to the next. */
 interface Epoch {
@@ -30,9 +33,17 @@ interface Epoch {
 
 /** A paper desk's results are inside the run of its market. */
 export function sessionMode(folder: string): "PAPER" | "LIVE" {
-  if (isPaperAccount(folder) || /"mode": "paper"/.test(readText(join(folder, RESULT_FILES.summary)) ?? ""))
-    return "PAPER";
+  if (isPaperAccount(folder) || statedMode(folder) === "paper") return "PAPER";
   return [".", "../.."].some((run) => existsSync(join(folder, run, "manifest.json"))) ? "PAPER" : "LIVE";
+}
+
+/** Undefined if the desk has written no summary that can be read. */
+function statedMode(folder: string): string | undefined {
+  try {
+    return readRunJson(folder, RESULT_FILES.summary, z.object({ mode: z.string() })).mode;
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -53,6 +64,7 @@ export async function sessionPlayback(
       (error: unknown) => problems.push(errorText(error)),
     );
   if (epochs.length === 0) throw new UserError(problems.join(" "));
+  if (epochs.some(({ header }) => isOfEarlierEdition(header))) problems.push(RECOMPUTED);
   const byDesk = [...Map.groupBy(epochs, ({ header }) => header.desk).values()];
   const desks = byDesk.map(([first]) => first.taped.desk);
   const clock = { events: 0, nowNs: 0 };
