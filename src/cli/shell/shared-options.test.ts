@@ -37,7 +37,6 @@ const MEANINGS: Readonly<Record<string, readonly string[]>> = {
   out: ["a file", "a folder"],
   port: ["the dashboard's address", "a server's port"],
   queue: ["a job queue", "a queue model or a job queue"],
-  rules: ["those of a release", "refused by replay"],
   scenario: ["whose brokers are checked", "the market of a learning task", "whose account is halted"],
   search: ["a method", "a text"],
   symbol: ["those to trade", "one of the data's", "the one that is tested"],
