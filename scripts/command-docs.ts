@@ -71,7 +71,8 @@ function optionsText(command: Command, common: ReadonlySet<string>): string[] {
     const flags = argument.required ? `<${argument.name()}>` : `[${argument.name()}]`;
     return `| \`${flags}\` | ${argument.description} | |`;
   });
-  const own = command.options.map(optionRow).filter((row) => !common.has(row));
+  const described = command.options.filter(({ description }) => description !== "");
+  const own = described.map(optionRow).filter((row) => !common.has(row));
   const shared = command.options.filter((option) => common.has(optionRow(option))).map(({ long }) => `\`${long}\``);
   return [
     ...([...args, ...own].length === 0 ? [] : [optionTable([...args, ...own])]),

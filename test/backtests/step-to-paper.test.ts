@@ -101,7 +101,7 @@ test("the step from paper to live keeps the perpetual and its leverage", async (
   command?.parseOptions(`${where} --leverage binance-usdm=3 --fee 1bp --duration 1h`.split(" "));
   const options = withExchangeFlags({ ...command?.opts(), desks: place.file("desks") });
   const { made } = await planOfStrategy("paper", [place.file("buys.mjs")], options);
-  expect(made?.next.join(" ")).toBe(`live ${place.file("buys.mjs")} ${where} --cash 500 --leverage 3 --confirm=buys`);
+  expect(made?.next?.join(" ")).toBe(`live ${place.file("buys.mjs")} ${where} --cash 500 --leverage 3 --confirm=buys`);
 });
 
 test.each([

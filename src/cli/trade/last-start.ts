@@ -1,7 +1,7 @@
 // The last start of a desk that trades a strategy's file or a swarm.
 import { existsSync } from "node:fs";
 import { UserError } from "../../core/errors.ts";
-import { isLossLimit } from "../../desk/model/limits.ts";
+import { LOSS_NAMES } from "../../desk/model/limits.ts";
 import { findAgent } from "../../live/code/kept-agents.ts";
 import { type DeskFolder, readText } from "../../live/desk/desk-folder.ts";
 import { MADE_SCENARIO_FILE, readTerms } from "../../live/desk/migrate-folder.ts";
@@ -74,7 +74,7 @@ export async function scenarioOfLastStart(
 
 /** The last start's limits, with the loss limits of `--limit` in place of their like. */
 function limitsUnder(flags: StrategyFlags, { name, desks: [desk] }: MadeFields): object[] {
-  const given = Object.fromEntries(Object.entries(givenLimits(flags)).filter(([limit]) => isLossLimit(limit)));
+  const given = Object.fromEntries(Object.entries(givenLimits(flags)).filter(([limit]) => LOSS_NAMES.includes(limit)));
   const ofAll = desk["swarm"] === undefined ? { scope: "strategy", of: name } : { scope: "swarm", of: "swarm" };
   const kept = (desk.limits ?? []).filter(
     ({ scope, limit, at }) => scope !== ofAll.scope || at !== undefined || sameLimitIn(given, limit) === undefined,

@@ -89,10 +89,7 @@ export const LOSS_LIMITS = {
 } as const;
 export type LossKind = keyof typeof LOSS_LIMITS;
 export const LOSS_KINDS: readonly LossKind[] = ["dailyLoss", "drawdown"];
-
-export function isLossLimit(name: string): boolean {
-  return Object.values(LOSS_LIMITS).some(({ money, share }) => name === money || name === share);
-}
+export const LOSS_NAMES: readonly string[] = Object.values(LOSS_LIMITS).flatMap(({ money, share }) => [money, share]);
 
 /** Reads `drawdownMax=25%` as `drawdownShareMax=25%`, and likewise the daily loss. */
 export function withSharesNamed<Value>(given: Readonly<Record<string, Value>>): Record<string, Value> {

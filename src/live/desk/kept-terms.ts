@@ -1,7 +1,7 @@
 // A desk's `terms.json`: how much of its account it was given, and how much it may lose.
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
-import { isLossLimit, type LimitTexts, withSharesNamed } from "../../desk/model/limits.ts";
+import { type LimitTexts, LOSS_NAMES, withSharesNamed } from "../../desk/model/limits.ts";
 import { stricter } from "../../runs/inputs/swarm-limits.ts";
 import { type DeskFolder, readText, replaceFile } from "./desk-folder.ts";
 
@@ -80,7 +80,7 @@ export function strategyTermsOf(desk: unknown): StrategyTerms | undefined {
   const scopeOfAll = fields.swarm === undefined ? "strategy" : "swarm";
   const lossLimits: Record<string, LimitTexts[string]> = {};
   for (const { scope, limit, value, at } of fields.limits) {
-    if (scope !== scopeOfAll || at !== undefined || value === "none" || !isLossLimit(limit)) continue;
+    if (scope !== scopeOfAll || at !== undefined || value === "none" || !LOSS_NAMES.includes(limit)) continue;
     const [name] = Object.keys(withSharesNamed({ [limit]: value }));
     lossLimits[name] = stricter(name, value, lossLimits[name]);
   }

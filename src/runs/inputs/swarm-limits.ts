@@ -1,11 +1,10 @@
 // Which of a swarm's limits count against the sum, and which against each member.
 import { UserError } from "../../core/errors.ts";
-import { LIMITS, type LimitName, LOSS_LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
+import { LIMITS, type LimitName, LOSS_NAMES, withSharesNamed } from "../../desk/model/limits.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
 import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
 import type { LimitTexts, Swarm } from "./swarm-file.ts";
 
-const OF_SUM: readonly string[] = Object.values(LOSS_LIMITS).flatMap(({ money, share }) => [money, share]);
 const BY_WEIGHT: readonly string[] = ["grossExposureMax", "netExposureMax"] satisfies LimitName[];
 /** They count what a member holds, and cannot be divided. */
 const BY_MEMBER: readonly string[] = ["positionLotsMax", "concentrationMax", "positionsMax"] satisfies LimitName[];
@@ -33,7 +32,7 @@ export function limitsOfSwarm({ members }: Swarm, given: LimitTexts, place = "--
       throw new UserError(
         `${place}${name}: a swarm cannot divide it; set it by member in a YAML file, as in limits: { ${name}: ${value} }`,
       );
-    if (OF_SUM.includes(name)) {
+    if (LOSS_NAMES.includes(name)) {
       ofSum[name] = value;
       continue;
     }

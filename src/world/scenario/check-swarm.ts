@@ -1,8 +1,6 @@
-import { LOSS_LIMITS } from "../../desk/model/limits.ts";
+import { LOSS_NAMES } from "../../desk/model/limits.ts";
 import type { DeskSpec } from "./desk-schema.ts";
 import type { Finding } from "./finding.ts";
-
-const LOSS_NAMES: readonly string[] = Object.values(LOSS_LIMITS).flatMap(({ money, share }) => [money, share]);
 
 /** Paths begin at the desk. @param names of its strategies */
 export function checkSwarm(desk: DeskSpec, names: readonly string[]): Finding[] {

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { type Problem, UserError } from "../../../core/errors.ts";
 import { didYouMean } from "../../../core/suggestion.ts";
-import { LIMITS, type LimitTexts, LOSS_LIMITS, withSharesNamed } from "../../../desk/model/limits.ts";
+import { LIMITS, type LimitTexts, LOSS_NAMES, withSharesNamed } from "../../../desk/model/limits.ts";
 import { expectedValue, limitValue } from "../../../world/desk/limit-value.ts";
 import { thresholdProblem } from "../../../world/scenario/check-desk-monitor.ts";
 import { desk as deskSchema } from "../../../world/scenario/desk-schema.ts";
@@ -46,7 +46,6 @@ export interface Stating {
 const IN_SCENARIO = z.object({ desks: z.array(deskSchema) });
 const DESK: Path = ["desks", 0];
 const LIMIT_NAMES = LIMITS.map(({ name }) => name);
-const LOSS_NAMES: readonly string[] = Object.values(LOSS_LIMITS).flatMap(({ money, share }) => [money, share]);
 /** The desk checks amounts again, with the decimals of its asset. */
 const DECIMALS = 8;
 
