@@ -20,8 +20,7 @@ type Call = (agent: RunningAgent, market: Market) => unknown;
 
 const barMs = (bar: number): number => START_MS + bar * BAR_MS;
 const near = (value: number): unknown => expect.closeTo(value, 6);
-/** Without funding, a trade's net is its profit. */
-const made = (profit: unknown) => ({ profit, net: profit, funding: 0, dividends: 0 });
+const made = (profit: unknown) => ({ net: profit, funding: 0, dividends: 0 });
 
 /** An account that states what a fee in the coin is worth, as the link to a real exchange does. */
 function openAccount(...[rules, listed, host]: ConstructorParameters<typeof ModelAccount>): ModelAccount {
@@ -229,7 +228,7 @@ describe.each([
     story.next((agent, market) => agent.close(market)).next();
     // The purchase costs 2,990, and the sale of 0.999 brings 99.9% of their price.
     const profit = near(0.999 * 3_020 * 0.999 - 2_990);
-    expect(story.trades).toMatchObject([{ side: "long", profit, exitReason: "order", tag: "in" }]);
+    expect(story.trades).toMatchObject([{ side: "long", net: profit, exitReason: "order", tag: "in" }]);
   });
 });
 
@@ -249,7 +248,7 @@ describe.each(["heard", "missed"])("a closing by the exchange that the strategy 
     story.pass([3_000]).rig.crash();
     story.pass([3_000]);
     expect(story.fills).toMatchObject([{ side }, { exit, qty: 0.1, price: 3_000, fee: near(15.3) }]);
-    expect(story.trades).toMatchObject([{ exitReason: exit, profit: near(-15.6) }]);
+    expect(story.trades).toMatchObject([{ exitReason: exit, net: near(-15.6) }]);
     expect(story.rig.account.open).toEqual([]);
   });
 });

@@ -61,7 +61,7 @@ export const GETTERS: PropertyDescriptorMap = {
   ...field("state", stateOf),
 };
 
-/** It cannot throw for an agent that is no strategy, because `agent.state ??= {}` has always worked there. */
+/** It cannot throw for an agent that is no strategy, which may write `agent.state ??= {}`. */
 function stateOf(agent: Agent): unknown {
   const strategy = strategyOf(agent);
   if (strategy === undefined && agent instanceof HostedAgent) agent.hasMissedState = true;
@@ -184,8 +184,8 @@ function field(name: keyof Calls, read: (agent: Agent) => unknown): PropertyDesc
       const agent = this[INNER]();
       const strategy = strategyOf(agent);
       if (name === "state" && agent instanceof HostedAgent) agent.hasMissedState = false;
-      // Other agents have always been free to keep fields of their own here, and older strategies under the newer names.
-      if (strategy === undefined || name === "symbols") Object.defineProperty(this, name, { value, writable: true });
+      // An agent that is no strategy may keep fields of its own under these names.
+      if (strategy === undefined) Object.defineProperty(this, name, { value, writable: true });
       else if (name === "state") strategy.state.value = value;
       else throw new TypeError(`${name} can only be read`);
     },
