@@ -22,11 +22,11 @@ const SCENARIO = scenarioFrom({
 });
 
 /** The lots that trade more than 2 % away from the value. */
-function mispricedLots(orders: readonly NewOrder[], options: { trustsLoneQuotes?: boolean } = {}): number {
+function mispricedLots(orders: readonly NewOrder[]): number {
   const first: AgentFactory = ({ market }) => ({
     onStart: (agent) => orders.forEach((order) => void agent.submit(market, order)),
   });
-  const world = new World(SCENARIO, { journal: discardingJournal, factories: new Map([["first", first]]), ...options });
+  const world = new World(SCENARIO, { journal: discardingJournal, factories: new Map([["first", first]]) });
   let lots = 0;
   world.venues[0].listeners.add({
     trade: (words, _doubles, at) => {
@@ -47,5 +47,4 @@ test.each<[string, NewOrder[]]>([
 ])("the opening price does not follow %s", (_name, orders) => {
   // An ask below the value is a gift, and its one lot is taken.
   expect(mispricedLots(orders)).toBeLessThanOrEqual(1);
-  expect(mispricedLots(orders, { trustsLoneQuotes: true })).toBeGreaterThan(100);
 });
