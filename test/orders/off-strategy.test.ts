@@ -17,12 +17,12 @@ const withStop: Call = (agent, eth) => agent.buy(eth, { qty: 1, exits: { stopPri
 describe.each(["spot", "contract"] as const)("on %s", (kind) => {
   const holding = (): OrderRig => new OrderRig(kind).call(withStop);
 
-  test("an alert says why, and the strategy is never asked again", () => {
+  test("the strategy is never asked again, and a lasting alert says why", () => {
     const rig = restart(holding(), "off");
     const held = rig.holds;
+    expect(rig.call(withStop).run(120).holds).toBe(held);
     const alerts = [...rig.desk.monitor.alerts.active].map(({ kind: { name }, detail }) => `${name}: ${detail}`);
     expect(alerts).toEqual([`agentFailed: ${REASON}; it is not started again`]);
-    expect(rig.call(withStop).run(120).holds).toBe(held);
   });
 
   test.each([
@@ -38,6 +38,29 @@ describe.each(["spot", "contract"] as const)("on %s", (kind) => {
     const rig = new OrderRig(kind).call((agent, eth) => agent.buy(eth, { qty: 1, exits: { trail: "2%" } }));
     expect(restart(rig, "off").move(320_000).run(10).held()).toBeGreaterThan(0);
     expect(rig.move(312_000).run(5).held()).toBe(0);
+  });
+
+  const forTenMinutes = (): OrderRig =>
+    new OrderRig(kind)
+      .run(400)
+      .call((agent, eth) => agent.buy(eth, { qty: 1, exits: { stopPrice: 2900, holdMax: "10m" } }));
+
+  test.each(["the books", "the strategy's own trade"])(
+    "its time limit closes the position, counted by %s",
+    (source) => {
+      const rig = restart(forTenMinutes().run(240), "off");
+      if (source !== "the books")
+        for (const trade of rig.desk.path.history.resultsOf(1, 0).trades)
+          Object.assign(trade, { gain: undefined, openedNs: 0 });
+      expect(rig.run(320).held()).toBeGreaterThan(0);
+      expect([rig.run(40).held(), rig.rests]).toEqual([0, []]);
+    },
+  );
+
+  test("an overdue position that its stop has closed meanwhile is not sold again", () => {
+    const rig = forTenMinutes().crash().move(289_000).run(900);
+    expect(restart(rig, "off").run(10).held()).toBe(0);
+    expect(rig.holds).toBeCloseTo(0, 2);
   });
 
   test("a stop order of its own stays, and its entries are canceled", () => {

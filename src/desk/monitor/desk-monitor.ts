@@ -198,7 +198,9 @@ export class DeskMonitor implements DeskObserver {
         const next =
           restartsNs === undefined ? "it is not started again" : `it starts again after ${formatDuration(restartsNs)}`;
         const subject = path.risk.desk.roster.agents[agent];
-        this.#raise({ name: alarm.kind, subject, detail: `${message}; ${next}` });
+        const cause = { name: alarm.kind, subject, detail: `${message}; ${next}` };
+        // An agent that stays out is not back in order until its desk starts again.
+        this.#raise(restartsNs === undefined ? { ...cause, isOver: () => false } : cause);
       }
     }
   }
