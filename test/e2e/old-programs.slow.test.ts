@@ -80,8 +80,8 @@ test("a strategy's file that no longer loads is off, and its desk keeps its term
   expect(log).toContain("--one-budget is no option any more");
 
   expect(await refusal("new")).toMatch(/^2 .*cannot be loaded/);
-  place.write("dip.mjs", "export default {");
-  expect(await refusal("desk")).toMatch(/^2 .*cannot be loaded/);
+  place.write("dip.mjs", `import "tradeswarm/core";\n${STRATEGY}`);
+  expect(await refusal("desk")).toMatch(/^2 .*cannot be loaded: there is no module tradeswarm\/core\. /);
   place.write("dip.mjs", STRATEGY);
   expect(await refusal("new", "--one-budget")).toMatch(/^2 .*unknown option '--one-budget'/);
 });

@@ -67,8 +67,11 @@ export async function scenarioOfLastStart(
   const isAboutRemovedField = parsed.removedFields?.some((place) => error.describe().includes(keyOf(place))) === true;
   if (Object.keys(reasons).length === 0 && !isAboutRemovedField) return undefined;
   const scenario = withGroupsOff(parsed, reasons);
-  const limits = scenario.desks[0].limits.map(({ limit, value }) => `${limit}=${value}`);
-  const lines = [`${last.name} goes on with the scenario of its last start`, termLine("limits", limits.join(", "))];
+  const limits = new Set(scenario.desks[0].limits.map(({ limit, value }) => `${limit}=${value}`));
+  const lines = [
+    `${last.name} goes on with the scenario of its last start`,
+    termLine("limits", [...limits].join(", ")),
+  ];
   return { scenario, yaml, lines };
 }
 

@@ -98,10 +98,10 @@ const table = {
     denials: ["strategyDisabled"],
   },
   agentOut: {
-    cause: "The strategy's code has failed, and stays out",
+    cause: "The strategy has failed or is off, and stays out",
     scope: "agent",
     waitsFor: "person",
-    end: "Mend the code, and start the desk again",
+    end: "Mend its code or its scenario, and start the desk again",
     denials: [],
   },
   restricted: {

@@ -2,6 +2,7 @@ import type { LoadFnOutput, LoadHookSync, ResolveFnOutput, ResolveHookContext } 
 import { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
 import { basename, extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withSafepoints } from "../watchdog/safepoints.ts";
 import { isStateless } from "./stateless-module.ts";
@@ -16,7 +17,7 @@ const ESM_SYNTAX = /^\s*(?:import|export)\s+(?!type\b|interface\b)/m;
 registerHooks({
   resolve: (specifier, context, next) => {
     if (!specifier.startsWith("tradeswarm/")) return noteIfLasting(specifier, context, next(specifier, context));
-    const exported = next(specifier, { ...context, parentURL: import.meta.url });
+    const exported = resolveOwn(specifier, () => next(specifier, { ...context, parentURL: import.meta.url }));
     if (!exported.url.endsWith(".js")) return exported;
     // In a checkout the exports lead to the sources, even if the bundle runs.
     return { url: `${OWN_MODULES}api/${basename(specifier)}${extname(import.meta.url)}` };
@@ -35,6 +36,16 @@ const prepared = new Map<string, { readonly source: string; readonly checked: st
 /** Whether users' code has imported a module of which no new copy can be made, such as a package. */
 export function hasLastingImports(): boolean {
   return hasLasting;
+}
+
+/** @throws {UserError} if the package has no such path */
+function resolveOwn(specifier: string, resolve: () => ResolveFnOutput): ResolveFnOutput {
+  try {
+    return resolve();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_PACKAGE_PATH_NOT_EXPORTED") throw error;
+    throw new UserError(`there is no module ${specifier}. If an earlier release had it, CHANGELOG.md says what to use`);
+  }
 }
 
 function noteIfLasting(

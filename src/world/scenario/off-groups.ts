@@ -36,7 +36,7 @@ export function withRemovalsNoted(scenario: Scenario, removed: readonly RemovedF
 
 /** What a desk says at its start about each removed field. */
 export function removalNotices({ removedFields = [] }: Scenario): string[] {
-  return removedFields.map((place) => `${place} is no field of a scenario any more, so it is left out`);
+  return removedFields.map((place) => `${place} is no field of a scenario any more: take it out`);
 }
 
 export function whyCodeIsOff(error: UserError): string {
