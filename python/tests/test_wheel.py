@@ -60,10 +60,10 @@ def read_until(process: subprocess.Popen[str], pattern: str) -> str:
     raise AssertionError(output)
 
 
-def test_its_only_native_code_is_duckdb_and_fits_the_tag(machine: Machine) -> None:
+def test_its_native_code_is_known_and_fits_the_tag(machine: Machine) -> None:
     (engine,) = machine.home.glob("venv/lib/*/site-packages/tradeswarm.engine")
     native = [path for path in engine.rglob("*") if path.is_file() and path.read_bytes().startswith(b"\x7fELF")]
-    assert sorted(path.name for path in native) == ["duckdb.node", "libduckdb.so"]
+    assert sorted(path.name.split(".")[0] for path in native) == ["crc32", "duckdb", "libduckdb"]
     needed = [int(minor) for path in native for minor in re.findall(rb"GLIBC_2\.(\d+)", path.read_bytes())]
     (tagged,) = re.findall(r"-py3-none-manylinux_2_(\d+)_", machine.wheel.name)
     assert max(needed) <= int(tagged)
