@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { withDesks } from "../../src/runs/inputs/bar-desks.ts";
 import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
 import { listen } from "../../src/exchange/listen.ts";
+import { bindIfNew, openJournalDatabase } from "../../src/store/desk-journal/journal-database.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 import { deskNameOf } from "../../src/cli/trade/desk-name.ts";
@@ -47,12 +48,13 @@ test("a desk keeps its kind of loss limits from start to start, until an option 
   const start = async (desk: string, more = ""): Promise<unknown[]> => {
     const { stdout } = await run(`paper two.mjs --cash 500 --desk ${desk} --print-scenario${more}`);
     place.write(`${desk}/scenario.yaml`, stdout);
-    place.write(`${desk}/journal.db`, "");
+    using journal = openJournalDatabase(place.file(`${desk}/journal.db`), "two");
+    bindIfNew(journal, "paper-1-digest");
     return parseScenario(stdout, "printed")
       .desks[0].limits.filter(({ limit }) => limit !== "ordersPerSecondMax")
       .map(({ value }) => value);
   };
-  place.write("old/journal.db", "");
+  await start("old", " --limit dailyLossMax=50 --limit drawdownMax=125");
   for (let starts = 0; starts < 2; starts++) {
     expect(await start("new")).toEqual(["10%", "25%"]);
     expect(await start("old")).toEqual([50, 125]);
