@@ -240,8 +240,9 @@ if (process.platform === "linux") {
     ["parent", "darwin"],
     ["child", "darwin"],
   ])("SIGSTOP of live suspends the desk, and SIGKILL of the %s ends both (as on %s)", async (who, platform) => {
+    // The checksum's library picks its binary by the platform, so it is loaded before that is faked.
     env["NODE_OPTIONS"] =
-      `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${platform}'})`;
+      `--import=${import.meta.resolve("@node-rs/crc32")} --import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${platform}'})`;
     onTestFinished(() => void delete env["NODE_OPTIONS"]);
     writeScenario("", "desk: alpha");
     const { live, deskPid } = await startLive(who + platform);

@@ -86,7 +86,8 @@ async function startTaker(at: keyof typeof APIS) {
   };
   const holds = (qty: string) =>
     eventually(async () => {
-      expect((await live.status(5_000))?.holdings).toMatchObject([{ agent: "taker.ETHUSDT-1", qty }]);
+      // A desk that has found a missed fill compares the account once more, and denies entries until then.
+      expect(await live.status(5_000)).toMatchObject({ holdings: [{ agent: "taker.ETHUSDT-1", qty }], blocks: [] });
       expect(await read("openOrders")).toEqual([]);
     });
 
