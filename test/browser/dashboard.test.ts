@@ -215,12 +215,13 @@ test("the last values stay while the server is down, and a damaged run on the sa
   harness.forgetFailedRequests();
 });
 
-test("a run with an unreadable journal shows its result or its report, and without them says that there is nothing to show", async () => {
+test("a run with an unreadable journal shows its result, trades or report, and without them says that there is nothing", async () => {
   const ruined = join(harness.folder, "ruined");
   cpSync(folder, ruined, { recursive: true });
   writeFileSync(join(ruined, "journal.tsj"), "not a journal");
   for (const [text, file] of [
     [/journal.*Net return.*Doubts/s, "performance.json"],
+    [/journal.*\d+ trades.*Long \d+ ACME/s, "trades.csv"],
     [/journal.*Report/s, "report.html"],
     [/journal.*Nothing to show/s, "report.html"],
   ] as const) {
