@@ -156,6 +156,6 @@ test("parity of a session whose code no longer loads says so, and that its resul
 });
 
 test("the dashboard says which parts of such a session its tape does not vouch for", async () => {
-  const { problems } = await sessionPlayback({ folder: place.file("live/results"), runs: place.path }, {});
+  const { problems } = await sessionPlayback({ folder: place.file("live/results") }, {});
   expect(problems).toEqual([expect.stringContaining("the terms of its stops are worked out by today's rules")]);
 });
