@@ -1,6 +1,5 @@
 import { marketSavedAs } from "../../agents/strategy/plain-numbers.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
-import type { ExecutionAlarm } from "../../desk/model/alarm.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
@@ -20,21 +19,18 @@ interface TimeLimitsParts {
 export class TimeLimits implements DeskObserver {
   readonly #desk: DeskAgentsDependencies;
   readonly #parts: TimeLimitsParts;
-  readonly #failed = new Set<number>();
 
   constructor(desk: DeskAgentsDependencies, parts: TimeLimitsParts) {
     this.#desk = desk;
     this.#parts = parts;
   }
 
-  onAlarm(alarm: ExecutionAlarm): void {
-    if (alarm.kind === "agentFailed" && alarm.restartsNs === undefined) this.#failed.add(alarm.agent);
-  }
-
   onValued(nowNs: Nanos): void {
     const { reports, waiting } = this.#parts;
-    for (const agent of this.#failed) {
-      const { exposure, isReconciling, listing } = this.#desk.strategies.pathOf(agent).risk.desk;
+    const { options, strategies, isOutForGood } = this.#desk;
+    for (const agent of options.roster.agents.keys()) {
+      if (!isOutForGood(agent)) continue;
+      const { exposure, isReconciling, listing } = strategies.pathOf(agent).risk.desk;
       for (const { number: market, venue } of listing.markets) {
         // Until the account has been compared, a stop may have closed the position unseen.
         if (exposure.held(agent, market) === 0 || isReconciling[venue]) continue;
