@@ -141,7 +141,7 @@ export interface Connector {
   filters?(): Promise<readonly InstrumentFilters[]>;
   /** The prices that the exchange takes right now; undefined if it has no band. */
   band?(symbol: string): Promise<PriceBand | undefined>;
-  /** Changes of balances since a time, other than trades and funding in the spec's instruments. */
+  /** Changes of balances since a time, other than trades, `funding` and `otherIncome` in the spec's instruments. */
   movements?(sinceMs: number): Promise<readonly BalanceMovement[]>;
   /**
    * Resolves once the account's events flow. After `onLost` or a failure, the caller calls it again. Only a process that
@@ -178,6 +178,11 @@ export interface Connector {
   holdings(): Promise<ExchangeHoldings>;
   /** All funding payments since a time. Left out for spot markets. */
   funding?(sinceMs: number): Promise<readonly FundingPayment[]>;
+  /**
+   * All else since a time that the spec's contracts have paid or cost, whatever its name, such as dividends and rebates.
+   * It has no transfers, and nothing that fills, `funding` or `liquidationCharges` tell. It is dear on a busy account.
+   */
+  otherIncome?(sinceMs: number): Promise<readonly FundingPayment[]>;
   /** On paper: the funding that the account lacks, as sentences for the report. */
   fundingWarnings?(): readonly string[];
   /** What the ledger has charged for liquidations since a time, beyond their fills' fees. `movements` lists these too. */

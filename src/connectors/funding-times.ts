@@ -1,3 +1,4 @@
+import { dueMsOf, type PaidRate } from "../agents/strategy/paid-rates.ts";
 import { HOUR_MS, MINUTE_MS } from "../core/bar-interval.ts";
 import type { Exchange, ExchangeSpec } from "./connector.ts";
 import { isLocal } from "./local.ts";
@@ -5,6 +6,15 @@ import { isLocal } from "./local.ts";
 /** Funding falls on multiples of this. Real exchanges pay on the hour, and a local one at any second. */
 export function fundingStepMs(spec: Pick<ExchangeSpec, "exchange" | "address">): number {
   return spec.address === undefined && !isLocal(spec) ? HOUR_MS : 1_000;
+}
+
+/** Adds up the rates that were due together, as a dividend is with the regular funding. The first lends its stamp and price. */
+export function summedByDueTime(rates: readonly PaidRate[]): PaidRate[] {
+  const oldestFirst = rates.toSorted((one, other) => one.timeMs - other.timeMs);
+  return Array.from(Map.groupBy(oldestFirst, ({ timeMs }) => dueMsOf(timeMs)).values(), (together) => ({
+    ...together[0],
+    rate: together.reduce((sum, { rate }) => sum + rate, 0),
+  }));
 }
 
 /**

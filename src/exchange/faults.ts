@@ -52,6 +52,7 @@ const INCIDENT_USAGE: Readonly<Record<Incident, string>> = {
   deposit: "asset=NAME amount=N [on=spot|usdm] [account=NAME]",
   withdrawal: "asset=NAME amount=N [on=spot|usdm] [account=NAME]",
   liquidation: "symbol=NAME [on=usdm] [account=NAME]",
+  dividend: "symbol=NAME percent=N [on=usdm]",
   grid: "symbol=NAME [tick=N] [lot=N] [on=spot|usdm]",
   band: "symbol=NAME percent=N [on=spot|usdm]",
   suspension: "symbol=NAME [for=DURATION] [on=spot|usdm]",
@@ -119,7 +120,7 @@ function parseIncident(incident: Incident, settings: readonly string[]): Inciden
   if (!isWhole || Object.keys(values).length < settings.length)
     throw new UserError(`${incident}: expected ${usage}, found ${JSON.stringify(settings.join(" "))}`);
   const { on, account = "default", ...params } = values;
-  const isOfUsdm = on === "usdm" || incident === "liquidation" || incident === "stops";
+  const isOfUsdm = on === "usdm" || ["liquidation", "dividend", "stops"].includes(incident);
   return { incident, product: isOfUsdm ? "usdm" : "spot", account, params };
 }
 

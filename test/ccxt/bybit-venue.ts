@@ -147,7 +147,21 @@ export class BybitVenue extends LoopbackVenue {
           })),
           ...this.fills
             .filter(isInSpan)
-            .map(({ timeMs }) => ({ ...this.#market, currency: "USDT", change: "1", transactionTime: String(timeMs) })),
+            .map(({ timeMs }) => ({
+              ...this.#market,
+              type: "TRADE",
+              currency: "USDT",
+              change: "1",
+              transactionTime: String(timeMs),
+            })),
+          ...this.dividends.filter(isInSpan).map(({ amount, timeMs }, id) => ({
+            ...this.#market,
+            id: `dividend${id}`,
+            type: "DIVIDEND_SETTLEMENT",
+            currency: "USDT",
+            change: amount,
+            transactionTime: String(timeMs),
+          })),
         ]);
       case "order/create": {
         const stop = "triggerPrice" in params ? { trigger: params["triggerPrice"] } : undefined;

@@ -72,6 +72,7 @@ export abstract class LoopbackVenue {
   /** In the exchange's unit; negative if short. */
   position = { qty: "0", price: "100.7" };
   /** In USDT; negative if paid. */
+  readonly dividends: { readonly amount: string; readonly timeMs: number }[] = [];
   fundings: { readonly amount: string; readonly timeMs: number }[] = [];
   /** Deposits, and negative ones. */
   transfers: { readonly asset: string; readonly amount: string; readonly timeMs: number }[] = [];

@@ -65,7 +65,13 @@ export class OkxVenue extends LoopbackVenue {
         }
       : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: this.grid.lot, minSz: this.minQty };
     if (path === "public/instruments")
-      return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: this.isHalted ? "suspend" : "live" });
+      return ok({
+        ...this.#market,
+        ...terms,
+        groupId: "2",
+        tickSz: this.grid.tick,
+        state: this.isHalted ? "suspend" : "live",
+      });
     if (path === "public/price-limit") return ok({ ...this.#market, ...this.band, enabled: this.isPerp });
     if (path === "public/funding-rate-history")
       return ok(
@@ -119,7 +125,14 @@ export class OkxVenue extends LoopbackVenue {
         return ok(
           this.isPerp
             ? { maker: "-0.1", taker: "-0.1", makerU: "-0.0007", takerU: "-0.0011" }
-            : { maker: "-0.0007", taker: "-0.0011" },
+            : {
+                maker: "",
+                taker: "",
+                feeGroup: [
+                  { groupId: "1", maker: "-0.1", taker: "-0.1" },
+                  { groupId: "2", maker: "-0.0007", taker: "-0.0011" },
+                ],
+              },
         );
       case "account/bills":
       case "account/bills-archive":
@@ -137,6 +150,15 @@ export class OkxVenue extends LoopbackVenue {
                 ...this.fills
                   .slice(-20)
                   .map(({ timeMs }) => ({ ...this.#market, type: "2", ccy: "USDT", balChg: "1", ts: String(timeMs) })),
+                // The type is made up: it stands for any that the connector does not know.
+                ...this.dividends.map(({ amount, timeMs }, id) => ({
+                  ...this.#market,
+                  billId: `dividend${id}`,
+                  type: "999",
+                  ccy: "USDT",
+                  balChg: amount,
+                  ts: String(timeMs),
+                })),
               ]),
           ...this.fundings.map(({ amount, timeMs }, id) => ({
             ...this.#market,

@@ -92,6 +92,23 @@ describe.each(EXCHANGES)("%s", (exchange) => {
   });
 });
 
+test.each(["okx-perp", "bybit-perp"] as const)(
+  "%s counts a row of an unknown kind as the contract's income",
+  async (name) => {
+    const venue = await startVenue(name);
+    const dividend = { amount: "-80", timeMs: venue.nowMs - 60_000 };
+    venue.dividends.push(dividend, dividend);
+    venue.fundings.push({ ...dividend, amount: "-0.3" });
+    venue.transfers = [{ ...dividend, asset: "USDT", amount: "9" }];
+    venue.fill(venue.place({ ...ORDER, clientId: "" }), "0.1", "0.01");
+    const connector = await connect(venue.spec);
+    expect(await connector.otherIncome!(dividend.timeMs)).toEqual(
+      [dividend, dividend].map((each) => ({ symbol, ...each })),
+    );
+    expect(await connector.movements!(dividend.timeMs)).toEqual(venue.transfers);
+  },
+);
+
 test.each([
   ["okx-perp", "99.5", "101.5"],
   ["bybit", "100", "101"],

@@ -153,8 +153,8 @@ test("USD-M lists modifications, margin moves and pages of income, and sends TRA
     { amendment: { origQty: { before: "1.000", after: "2.000" }, count: 1, modifyId: 7 } },
   ]);
   expect(await alice.call("GET /fapi/v1/positionMargin/history", { symbol })).toMatchObject([{ amount: "5.00000000" }]);
-  for (const [index, incomeType] of ["TRANSFER", "COMMISSION"].entries())
-    expect(await alice.call("GET /fapi/v1/income", { limit: 1, page: index + 1 })).toMatchObject([{ incomeType }]);
+  const income = await alice.call("GET /fapi/v1/income", { limit: 2, startTime: 1 });
+  expect(income).toMatchObject([{ incomeType: "TRANSFER" }, { incomeType: "COMMISSION" }]);
 });
 
 test("the wallet lists an account's assets with their value in BTC", async () => {

@@ -78,6 +78,8 @@ export class Account {
   /** Perpetuals can be traded only where these two exist: ccxt's balances and signs differ between exchanges. */
   position?(market: MarketInterface): Promise<ContractPosition>;
   funding?(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]>;
+  /** See `Connector.otherIncome`. Its symbols are the exchange's ids. */
+  otherIncome?(markets: readonly MarketInterface[], sinceMs: number): Promise<FundingPayment[]>;
   /** See `Connector.liquidationCharges`. Its symbols are the exchange's ids. */
   liquidationCharges?(sinceMs: number): Promise<LiquidationCharge[]>;
   band?(market: MarketInterface): Promise<PriceBand | undefined>;

@@ -62,7 +62,8 @@ export async function readFundingRates(
     // ccxt does not translate `until` for OKX.
     const end = client.id.includes("okx") ? { after: untilMs + 1 } : { until: untilMs };
     const page = await client.fetchFundingRateHistory(market.symbol, sinceMs, PAGE_ROWS, end);
-    return page.map(({ timestamp, fundingRate }) => ({ id: String(timestamp), timestamp, fundingRate }));
+    // A dividend may share its time with the regular payment.
+    return page.map(({ timestamp, fundingRate }) => ({ id: `${timestamp} ${fundingRate}`, timestamp, fundingRate }));
   });
   return rows
     .map(({ timestamp, fundingRate }) => ({ timeMs: Number(timestamp), rate: Number(fundingRate) }))

@@ -244,6 +244,18 @@ export class CcxtConnector implements Connector {
     });
   }
 
+  async otherIncome(sinceMs: number): Promise<readonly FundingPayment[]> {
+    if (this.#venue.options.kind !== "swap") return [];
+    const symbols = this.#symbolsWithHistory;
+    const markets = symbols.map((symbol) => this.#marketWithHistory(symbol));
+    const rows = await this.#run("read", async () => (await this.#account.otherIncome?.(markets, sinceMs)) ?? []);
+    return symbols.flatMap((symbol, place) =>
+      rows
+        .filter((row) => row.symbol === markets[place].id && row.timeMs >= sinceMs)
+        .map((row) => ({ ...row, symbol })),
+    );
+  }
+
   async feePrices(pairs: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const prices = new Map<string, string>();
     for (const pair of pairs) {

@@ -17,4 +17,17 @@ test.each(["oldest", "newest"])("all rows are read from an exchange that returns
 test("an exchange that ignores periods or cursors causes an error, not a short list", async () => {
   await expect(allInPeriods(PERIODS, 10, () => Promise.resolve(ROWS.slice(-10)))).rejects.toThrow("incomplete");
   await expect(allPages(() => Promise.resolve({ rows: ROWS, next: "a" }))).rejects.toThrow("incomplete");
+  const byOffset = allPages((offset = "0") => {
+    expect(Number(offset)).toBeLessThan(2);
+    return Promise.resolve({ rows: ROWS, next: String(Number(offset) + 1) });
+  });
+  await expect(byOffset).rejects.toThrow("incomplete");
+});
+
+test("a row that slips into the next page is listed once", async () => {
+  const pages = [
+    { rows: ROWS.slice(0, 2), next: "1" },
+    { rows: ROWS.slice(1, 3), next: undefined },
+  ];
+  expect(await allPages((cursor = "0") => Promise.resolve(pages[Number(cursor)]))).toEqual(ROWS.slice(0, 3));
 });

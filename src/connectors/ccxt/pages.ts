@@ -1,15 +1,19 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
+import { repeatedPage } from "../repeated-page.ts";
 
-/** Follows cursors to the last page. */
+/** Follows cursors to the last page. A row that an earlier page has had is dropped, since new rows shift the pages. */
 export async function allPages<Row>(
   page: (cursor: string | undefined) => Promise<{ readonly rows: readonly Row[]; readonly next: string | undefined }>,
 ): Promise<Row[]> {
   const all: Row[] = [];
+  const seen = new Set<string>();
   for (let cursor: string | undefined; ;) {
     const { rows, next = "" } = await page(cursor);
-    all.push(...rows);
+    const newRows = rows.filter((row) => !seen.has(JSON.stringify(row)));
+    all.push(...newRows);
     if (rows.length === 0 || next === "") return all;
-    if (next === cursor) throw new Error("the exchange repeats a page, so the list is incomplete");
+    if (newRows.length === 0 || next === cursor) throw repeatedPage();
+    for (const row of newRows) seen.add(JSON.stringify(row));
     cursor = next;
   }
 }
@@ -45,7 +49,7 @@ export async function allInPeriods<Row extends TimedRow>(
     const known = all.size;
     for (const row of rows) all.set(`${row.id} ${row.side}`, row);
     if (rows.length < limit) continue;
-    if (all.size === known) throw new Error("the exchange repeats a page, so the list is incomplete");
+    if (all.size === known) throw repeatedPage();
     const times = rows.map(({ timestamp }) => timestamp ?? sinceMs);
     due.push([sinceMs, Math.min(...times)], [Math.max(...times), untilMs]);
   }

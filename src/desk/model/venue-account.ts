@@ -28,6 +28,11 @@ export interface AccountCharge {
   readonly atNs: Nanos;
   /** The total goes on from the journal after a restart, so the desk must remember `atNs` too. */
   readonly isContinued?: true;
+  /**
+   * The part of a continued total that was charged in the last minutes up to `atNs`. A restart sums those minutes anew,
+   * since the exchange may have listed another payment of them meanwhile.
+   */
+  readonly recentUnits?: bigint;
 }
 
 export interface AccountBalance {

@@ -39,7 +39,9 @@ export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<Portf
   for (const [market, charged] of portfolio.charged.entries()) {
     for (const kind of ["funding", "fee", "gas"] as const) {
       const atNs = kind === "funding" ? portfolio.fundedNs[market] : 0;
-      const charge = { market, kind, units: charged[kind], atNs, ...(atNs !== 0 && { isContinued: true as const }) };
+      const recentUnits = portfolio.recentFunding[market];
+      const continued = { isContinued: true as const, ...(recentUnits !== undefined && { recentUnits }) };
+      const charge = { market, kind, units: charged[kind], atNs, ...(atNs !== 0 && continued) };
       // The money itself is in payments and balances.
       if (charge.units !== 0n || charge.atNs !== 0) yield { kind: "accountCharged", charge, heldLots: undefined };
     }

@@ -45,6 +45,8 @@ export class Portfolio {
   readonly charged: readonly Record<AccountCharge["kind"], bigint>[];
   /** By market: the time of the last funding in `charged`, from which a restart goes on. */
   readonly fundedNs: number[];
+  /** By market: the `recentUnits` of that funding. */
+  readonly recentFunding: (bigint | undefined)[];
   readonly quarantine = new FillQuarantine();
   /** By venue: orders for which fills may come. */
   readonly orders: readonly KnownOrders[];
@@ -59,6 +61,7 @@ export class Portfolio {
     this.provisional = listed.map(() => new Map());
     this.charged = listed.map(() => ({ funding: 0n, fee: 0n, gas: 0n }));
     this.fundedNs = listed.map(() => 0);
+    this.recentFunding = listed.map(() => undefined);
     this.balances = listing.venues.map(() => new Balances());
     this.unconfirmed = listing.venues.map(() => new Map());
     this.orders = listing.venues.map(() => new KnownOrders());
@@ -136,12 +139,15 @@ export class Portfolio {
    * @returns the funding that each sub-account has received
    */
   charge(
-    { market, kind, units, atNs, isContinued }: AccountCharge,
+    { market, kind, units, atNs, isContinued, recentUnits }: AccountCharge,
     heldLots: readonly Lots[] | undefined,
   ): readonly bigint[] {
     const more = units - this.charged[market][kind];
     this.charged[market][kind] = units;
-    if (isContinued) this.fundedNs[market] = atNs;
+    if (isContinued) {
+      this.fundedNs[market] = atNs;
+      this.recentFunding[market] = recentUnits;
+    }
     if (heldLots === undefined) return [];
     const { venue, listed } = this.listing.markets[market];
     if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);

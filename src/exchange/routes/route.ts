@@ -84,8 +84,6 @@ export function page<Row extends { readonly id: number; readonly time: number }>
   const limit = params.limit(usual, 1_000);
   if ((start ?? 0) > end) refuse(-1023, "Start time is greater than end time.");
   const found = [...rows].filter((row) => row.id >= (id ?? 0) && row.time >= (start ?? 0) && row.time <= end);
-  const number = params.integer("page");
-  if (number !== undefined) return found.slice((number - 1) * limit, (number || params.invalid("page")) * limit);
   return id === undefined && start === undefined ? found.slice(-limit) : found.slice(0, limit);
 }
 

@@ -97,7 +97,7 @@ export const USDM_ACCOUNT: readonly Route[] = [
     return page(moves, call.params).map(({ body }) => body);
   }),
   read("GET /fapi/v1/userTrades", 5, `symbol orderId fromId ${PAGE}`, userTrades),
-  read("GET /fapi/v1/income", 30, `symbol incomeType page ${PAGE}`, income),
+  read("GET /fapi/v1/income", 30, `symbol incomeType ${PAGE}`, income),
   read("GET /fapi/v2/account, account.status", 5, "", ({ account }) => accountInformation(account, 2)),
   read("GET /fapi/v3/account, v2/account.status", 5, "", ({ account }) => accountInformation(account, 3)),
   read("GET /fapi/v2/balance, GET /fapi/v3/balance, account.balance, v2/account.balance", 5, "", ({ account }) =>

@@ -118,15 +118,15 @@ function fundingRates({ broker, params }: Call): object {
   const rows = broker.marketsOf(params).flatMap(({ symbol, listed }) => {
     const contract = broker.contracts[listed.index];
     const past = broker.terms.madeUpPast === true ? contract.madeUpFundings() : [];
-    return [...past, ...contract.fundings].map(({ id, time, rate, mark }) => ({ id, time, rate, mark, symbol }));
+    return [...past, ...contract.fundings].map((funding) => Object.assign({ symbol }, funding));
   });
   rows.sort((one, other) => one.time - other.time);
   return page(rows, params, "fromId", params.has("startTime") || params.has("endTime") ? 100 : 200).map(
-    ({ symbol, time, rate, mark }) => ({
+    ({ symbol, time, rate, mark, isSpecial }) => ({
       symbol,
       fundingRate: amountText(rate),
       fundingTime: time,
-      rateType: "Regular",
+      rateType: isSpecial ? "Special" : "Regular",
       markPrice: amountText(mark),
     }),
   );

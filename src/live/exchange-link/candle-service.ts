@@ -7,7 +7,7 @@ import { printable } from "../../core/printable.ts";
 import type { Service } from "../../kernel/outside.ts";
 import type { ExchangeAccess } from "./exchange-access.ts";
 import { FundingHistory } from "./funding-history.ts";
-import { fundingStepMs } from "../../connectors/funding-times.ts";
+import { fundingStepMs, summedByDueTime } from "../../connectors/funding-times.ts";
 import { dueMsOf, ListedRates, type PaidRate } from "../../agents/strategy/paid-rates.ts";
 import { firstFrom } from "../../core/first-from.ts";
 
@@ -66,7 +66,7 @@ function openPerpetual(
   const listed = new ListedRates();
   const history = new FundingHistory(async (fromMs, toMs) => {
     // Each read goes back to the last known payment, so that it finds the next one however late that is listed.
-    const rows = await read(Math.min(fromMs, (listed.timeMs.at(-1) ?? Infinity) + 1), toMs);
+    const rows = summedByDueTime(await read(Math.min(fromMs, listed.timeMs.at(-1) ?? Infinity), toMs));
     for (const { timeMs, rate } of rows) listed.add(dueMsOf(timeMs), rate);
     return rows;
   }, stepMs);

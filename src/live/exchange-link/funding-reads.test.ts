@@ -3,6 +3,7 @@ import { expect, test, vi } from "vitest";
 import { HOUR_MS } from "../../core/bar-interval.ts";
 import { lineWith } from "../../testing/desk/scripted-line.ts";
 import type { FundingPayment } from "../../connectors/connector.ts";
+import type { AccountCharge } from "../../desk/model/venue-account.ts";
 import type { RateSource } from "./offset-rates.ts";
 
 const none = () => Promise.resolve([]);
@@ -13,27 +14,33 @@ interface Setting extends Partial<RateSource> {
   /** From when to when members were on opposite sides, by the exchange's clock. */
   readonly bothSides?: readonly [number, number];
   readonly payments?: readonly FundingPayment[];
+  readonly otherIncome?: readonly FundingPayment[];
   readonly bookedMs?: number;
+  /** The charge that the desk's journal ends with, in place of `bookedMs`. */
+  readonly journaled?: AccountCharge | undefined;
 }
 
-function fundedLine({ bothSides, payments = [], bookedMs = 0, ...source }: Setting) {
+function fundedLine({ bothSides, payments = [], otherIncome = [], bookedMs = 0, journaled, ...source }: Setting) {
   const clock = { nowMs: EIGHT_MS - 1_000 };
   const connector = {
     arrivalMs: 15_000,
     filters: none,
     openOrders: none,
     fills: none,
-    holdings: () => Promise.resolve({ balances: [] }),
+    // Payments are read only when the holdings have changed.
+    holdings: () => Promise.resolve({ balances: [{ asset: "BNB", total: String(clock.nowMs) }] }),
     nowMs: () => clock.nowMs,
     funding: () => Promise.resolve(payments),
+    otherIncome: (sinceMs: number) => Promise.resolve(otherIncome.filter(({ timeMs }) => timeMs >= sinceMs)),
   };
   const line: ReturnType<typeof lineWith> = lineWith(connector, {
     // A wait for rates lasts until they have come, and the pause after a read ends the request.
     pause: (ms) => (ms === 2_000 ? new Promise(() => undefined) : Promise.resolve(false)),
     rates: { fundingRates: none, candles: undefined, stepMs: HOUR_MS, ...source },
     books: {
-      account: () => ({ isOpen: true, settledNs: 0 }),
-      funding: () => (bookedMs > 0 ? { units: 1_000_000n, atNs: line.terms.nsOf(bookedMs) } : { units: 0n, atNs: 0 }),
+      account: () => ({ isOpen: true, settledNs: journaled?.atNs ?? 0 }),
+      funding: () =>
+        journaled ?? (bookedMs > 0 ? { units: 1_000_000n, atNs: line.terms.nsOf(bookedMs) } : { units: 0n, atNs: 0 }),
       unpaidOnBothSides: () =>
         bothSides && { fromNs: line.terms.nsOf(bothSides[0]), toNs: line.terms.nsOf(bothSides[1]) },
     },
@@ -55,6 +62,25 @@ test("payments that are found together come one by one, oldest first, without th
     [-1_500_000n, nsOf(2 * EIGHT_MS)],
     [2_500_000n, nsOf(3 * EIGHT_MS)],
   ]);
+});
+
+test.for([
+  { stamp: "the same time", afterMs: 0, restarts: false },
+  { stamp: "the same time", afterMs: 0, restarts: true },
+  { stamp: "an earlier time", afterMs: -1, restarts: true },
+  { stamp: "a later time", afterMs: 1, restarts: true },
+])("a dividend of $stamp that is listed after the funding counts once (restart: $restarts)", async (row) => {
+  const funding = { symbol: "BTCUSDT", amount: "-1", timeMs: EIGHT_MS };
+  const lists = { payments: [funding], otherIncome: [] as FundingPayment[] };
+  let line = fundedLine(lists);
+  let journaled = (await line.accountAt(EIGHT_MS + 1_000)).charges?.at(-1);
+  expect(journaled?.units).toBe(1_000_000n);
+  lists.otherIncome.push({ ...funding, timeMs: EIGHT_MS + row.afterMs });
+  for (const nowMs of [EIGHT_MS + 2_000, EIGHT_MS + 3_000, 2 * EIGHT_MS]) {
+    if (row.restarts) line = fundedLine({ ...lists, journaled });
+    journaled = (await line.accountAt(nowMs)).charges?.at(-1);
+    expect(journaled?.units).toBe(2_000_000n);
+  }
 });
 
 test("no rate is asked for while all are on one side, or before a funding time", async () => {

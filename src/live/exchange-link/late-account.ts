@@ -28,6 +28,7 @@ const REQUESTS = [
   "fills",
   "holdings",
   "funding",
+  "otherIncome",
   "liquidationCharges",
   "feePrices",
   "armDeadMan",

@@ -38,7 +38,7 @@ export interface DeskBooks {
   working(): readonly Pick<OrderRecord, "clientOrderId" | "plan">[];
   provisionalFills(): readonly VenueFill[];
   /** The funding paid so far, and the time of the last payment; 0 if an older journal has not kept that. */
-  funding(market: number): { readonly units: bigint; readonly atNs: Nanos };
+  funding(market: number): { readonly units: bigint; readonly atNs: Nanos; readonly recentUnits?: bigint | undefined };
   /** See `PastHoldings.unpaidOnBothSides`. */
   unpaidOnBothSides(market: number): Span | undefined;
   /** Whether the desk has its opening balances, and the time of the last snapshot that agreed with its books. */
@@ -65,7 +65,11 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
     working: () =>
       execution.orders.unfinished.filter(({ plan }) => portfolio.listing.markets[plan.market].venue === venue),
     provisionalFills: () => portfolio.provisionalAt(venue),
-    funding: (market) => ({ units: portfolio.charged[market].funding, atNs: portfolio.fundedNs[market] }),
+    funding: (market) => ({
+      units: portfolio.charged[market].funding,
+      atNs: portfolio.fundedNs[market],
+      recentUnits: portfolio.recentFunding[market],
+    }),
     unpaidOnBothSides: (market) => path.history.holdings[market].unpaidOnBothSides,
     account: () => path.accounts.seen[venue],
     awaitsAccount: () => path.accounts.followers.get(venue)?.awaitsAccount === true,

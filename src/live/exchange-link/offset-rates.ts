@@ -1,5 +1,5 @@
 import type { Exchange } from "../../connectors/connector.ts";
-import { closeBeforePayment } from "../../connectors/funding-times.ts";
+import { closeBeforePayment, summedByDueTime } from "../../connectors/funding-times.ts";
 import { FUNDING_DEVIATION_NS, type FundingRate } from "../../desk/model/funding.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
 import type { LineParts } from "./line-parts.ts";
@@ -76,7 +76,7 @@ export class OffsetRates {
   async #extend({ number: market, listed }: DeskMarket, known: Known, fromMs: number): Promise<void> {
     const { symbol, tick } = listed.instrument;
     const paid = await this.#source.fundingRates(symbol, fromMs, known.askedMs);
-    for (const { timeMs, rate, markPrice } of paid.toSorted((a, b) => a.timeMs - b.timeMs)) {
+    for (const { timeMs, rate, markPrice } of summedByDueTime(paid)) {
       const atNs = this.#parts.terms.nsOf(timeMs);
       if (timeMs < known.completeMs) continue;
       const price = markPrice ?? (await closeBeforePayment(this.#source.candles, symbol, timeMs));

@@ -39,6 +39,11 @@ export interface PaperOrder
   readonly isTriggered?: true;
 }
 
+interface PaperPayment extends FundingPayment {
+  /** The sum of the rates of its time that are paid with it or before it. Earlier releases have not noted that. */
+  readonly rate?: number;
+}
+
 /** What an exchange would keep of an account, in a file that the desk, its watcher and `kill` share. */
 export class PaperAccount {
   /** Ties a journal to this account. */
@@ -90,7 +95,8 @@ export class PaperAccount {
 
   /** Those booked since a time, which may have been due much earlier. */
   funding(sinceMs: number): FundingPayment[] {
-    return this.#bodies("funding WHERE time_ms >= ?", sinceMs);
+    const payments = this.#bodies<PaperPayment>("funding WHERE time_ms >= ?", sinceMs);
+    return payments.map(({ symbol, amount, timeMs }) => ({ symbol, amount, timeMs }));
   }
 
   position(symbol: string): NonNullable<ExchangeHoldings["positions"]>[number] {
@@ -159,12 +165,23 @@ export class PaperAccount {
     return finestText(held);
   }
 
-  /** Books a payment, unless one of its time or later is booked already. @returns whether money has moved */
-  pay(payment: FundingPayment, asset: string, nowMs: number): boolean {
+  /** The sum of the rates of a time that are paid; undefined if that time is closed to further payments. */
+  ratePaidAt(symbol: string, timeMs: number): number | undefined {
+    const untilMs = this.#fundedUntil(symbol);
+    if (timeMs !== untilMs) return timeMs > untilMs ? 0 : undefined;
+    const rows = "funding WHERE time_ms >= ? AND body ->> 'symbol' = ? AND body ->> 'timeMs' = ? ORDER BY rowid";
+    const last = this.#bodies<PaperPayment>(rows, timeMs, symbol, timeMs).at(-1);
+    return last === undefined ? 0 : last.rate;
+  }
+
+  /** Books a payment, unless its rate or a later time is booked already. @returns whether money has moved */
+  pay(payment: PaperPayment, asset: string, nowMs: number): boolean {
     const units = finest(payment.amount);
     let isNew = false;
     this.#durably(() => {
-      isNew = payment.timeMs > this.#fundedUntil(payment.symbol);
+      const paidRate = this.ratePaidAt(payment.symbol, payment.timeMs);
+      const addsRate = paidRate !== undefined && payment.rate !== undefined && payment.rate !== paidRate;
+      isNew = addsRate || payment.timeMs > this.#fundedUntil(payment.symbol);
       if (!isNew) return;
       this.#database.prepare("UPDATE funded SET until_ms = ? WHERE symbol = ?").run(payment.timeMs, payment.symbol);
       if (units === 0n) return;

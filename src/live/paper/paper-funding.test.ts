@@ -27,6 +27,7 @@ function openExchange() {
     lagMs: 0,
     isDown: false,
     reads: 0,
+    dividends: [] as { timeMs: number; rate: number; listedMs: number }[],
     instruments: () => Promise.resolve([FILTERS]),
     candles: (_: string, { fromMs }: CandleSpan) =>
       Promise.resolve([{ openMs: fromMs, open: 200, high: 200, low: 200, close: 200, volume: 1 }]),
@@ -34,6 +35,7 @@ function openExchange() {
       exchange.reads++;
       if (exchange.isDown) return Promise.reject(new Error("in maintenance"));
       const rows = Array.from({ length: 40 }, (__, at) => ({ timeMs: START_MS + 2 * at * HOUR_MS + 7, rate: 0.01 }));
+      rows.push(...exchange.dividends.filter(({ listedMs }) => listedMs <= toMs));
       return Promise.resolve(rows.filter(({ timeMs }) => timeMs >= fromMs && timeMs + exchange.lagMs <= toMs));
     },
   };
@@ -83,6 +85,8 @@ async function startDesk(exchange: Omit<ReturnType<typeof openExchange>, "fundin
   };
 }
 
+const flatCandles = (_: string, { fromMs }: CandleSpan) =>
+  Promise.resolve([{ openMs: fromMs, open: 100, high: 100, low: 100, close: 100, volume: 1 }]);
 const runTo = (hours: number) => vi.advanceTimersByTimeAsync(START_MS + hours * HOUR_MS - Date.now());
 
 test("longs pay and shorts receive each rate once, at the mark price if there is one, with few reads", async () => {
@@ -100,7 +104,7 @@ test("longs pay and shorts receive each rate once, at the mark price if there is
   expect(await paid()).toEqual(["2h: -3", "4h: 3"]);
   // The five lots that were closed have each lost the spread of 2.
   expect((await connector.holdings()).balances).toMatchObject([{ total: "990" }]);
-  expect([exchange.reads, reads < 20]).toEqual([reads, true]);
+  expect([exchange.reads, reads < 25]).toEqual([reads, true]);
   expect([caveats, notices, connector.fundingWarnings()]).toEqual([undefined, [], []]);
 });
 
@@ -115,6 +119,25 @@ test("a rate that is listed late is paid on the position that was held when it w
   await runTo(5);
   expect(await paid()).toEqual(["2h: -3"]);
 });
+
+test.for([
+  { when: "with it", lateMs: 0, payments: ["2h: -6"] },
+  { when: "after it", lateMs: 120_000, payments: ["2h: 3", "2h: -9"] },
+])(
+  "a dividend that shares the regular rate's time, and is listed $when, is paid once",
+  async ({ lateMs, payments }) => {
+    const exchange = openExchange();
+    const timeMs = START_MS + 2 * HOUR_MS + 8;
+    exchange.dividends.push({ timeMs, rate: -0.03, listedMs: timeMs + lateMs });
+    const first = await startDesk(Object.assign(exchange, { candles: flatCandles }));
+    await first.trade("sell", "3");
+    await runTo(2.5);
+    await first.connector.close();
+    const second = await startDesk(exchange);
+    await runTo(3.5);
+    expect(await second.paid()).toEqual(payments);
+  },
+);
 
 test.for(["this release", "an earlier one"])(
   "a restart pays what an account of %s has missed, and nothing twice",

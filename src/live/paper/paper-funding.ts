@@ -7,7 +7,7 @@ import { printable } from "../../core/printable.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { Side } from "../../model/side.ts";
 import type { PaperAccount } from "./paper-account.ts";
-import { closeBeforePayment } from "../../connectors/funding-times.ts";
+import { closeBeforePayment, summedByDueTime } from "../../connectors/funding-times.ts";
 import { MINUTE_MS } from "../../core/bar-interval.ts";
 
 /** How long after a possible funding time the rates are read. An exchange may take minutes to list one. */
@@ -16,6 +16,8 @@ const READS_AFTER_MS = [10_000, MINUTE_MS, 4 * MINUTE_MS, 15 * MINUTE_MS];
 const PAUSE_MS_MIN = 2_000;
 /** A payment that is older than this is valued at the price of its own time. */
 const FRESH_MS = 2 * MINUTE_MS;
+/** How far a payment's stamp may be from the second at which it was due. */
+const STAMP_ERROR_MS = 500;
 const PROBLEM_CHARS_MAX = 200;
 
 export interface PaperFundingParts {
@@ -110,18 +112,20 @@ export class PaperFunding {
     const { account, rates, stepMs, notice } = this.#parts;
     const nowMs = Date.now();
     const sinceMs = account.unfundedSince(symbol);
-    if (sinceMs === undefined || Math.floor(nowMs / stepMs) * stepMs <= sinceMs) return;
-    const due = (await rates(symbol, sinceMs + 1, nowMs))
+    if (sinceMs === undefined || Math.floor(nowMs / stepMs) * stepMs < sinceMs) return;
+    // The last time that was paid is read again, since a dividend may be listed after the regular rate.
+    const due = summedByDueTime(await rates(symbol, sinceMs - STAMP_ERROR_MS, nowMs))
       .map((paid) => Object.assign({}, paid, { timeMs: dueMsOf(paid.timeMs) }))
-      .filter(({ timeMs }) => timeMs > sinceMs && timeMs <= nowMs)
-      .sort((one, other) => one.timeMs - other.timeMs);
+      .filter(({ timeMs }) => timeMs >= sinceMs && timeMs <= nowMs);
     let missed = 0;
     for (const payment of due) {
       if (!this.#mayPay()) return;
-      const amount = await this.#amountOf(payment, perpetual);
+      const paidRate = account.ratePaidAt(symbol, payment.timeMs);
+      if (paidRate === undefined || (payment.timeMs === sinceMs && paidRate === payment.rate)) continue;
+      const amount = await this.#amountOf({ ...payment, rate: payment.rate - paidRate }, perpetual);
       if (!this.#mayPay()) return;
       const isPaid = account.pay(
-        { symbol, amount, timeMs: payment.timeMs },
+        { symbol, amount, timeMs: payment.timeMs, rate: payment.rate },
         perpetual.book.instrument.quote,
         Date.now(),
       );

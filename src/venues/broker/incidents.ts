@@ -9,7 +9,7 @@ import type { SpotAccount } from "./spot/spot-account.ts";
 import { SPOT_ACTIONS } from "./spot/spot-actions.ts";
 import type { SpotBroker } from "./spot/spot-broker.ts";
 import { setListing } from "./suspension.ts";
-import { liquidate } from "./usdm/mark-to-market.ts";
+import { liquidate, payDividend } from "./usdm/mark-to-market.ts";
 import type { UsdmAccount } from "./usdm/usdm-account.ts";
 import { USDM_ACTIONS } from "./usdm/usdm-actions.ts";
 import { UsdmBroker } from "./usdm/usdm-broker.ts";
@@ -30,6 +30,7 @@ export const INCIDENTS = {
   deposit: (scene) => moveFunds(scene, scene.params.amount("amount") || scene.params.invalid("amount")),
   withdrawal: (scene) => moveFunds(scene, -(scene.params.amount("amount") || scene.params.invalid("amount"))),
   liquidation,
+  dividend,
   grid,
   suspension,
   delisting,
@@ -82,6 +83,13 @@ function liquidation({ broker, client: { usdm }, params }: Scene): void {
   const held = positions.filter(({ lots }) => lots !== 0);
   if (held.length === 0) refuse(-1130, "the account has no position there");
   for (const position of held) liquidate(broker, [position], isIsolated ? position.isolatedWallet : usdm.crossWallet);
+}
+
+function dividend({ broker, params }: Scene): void {
+  if (!(broker instanceof UsdmBroker)) refuse(-1130, "only a USD-M contract pays a dividend");
+  const rate = (params.amount("percent") ?? 0n) / 100n;
+  if (rate <= 0n || rate >= ONE) refuse(-1130, "expected a percent above 0 and below 100");
+  payDividend(broker, broker.contracts[broker.marketOf(params).listed.index], rate);
 }
 
 /** Binance documents neither rule, so the local exchange can follow either. */

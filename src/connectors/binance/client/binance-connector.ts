@@ -28,6 +28,7 @@ import { NO_SUCH_SYMBOL, readListings, stopLimitOf } from "./listings.ts";
 import type { BinanceRest, Query } from "./rest.ts";
 import { RECV_WINDOW_MS } from "./rest.ts";
 import type { UserSocket } from "./user-socket.ts";
+import { repeatedPage } from "../../repeated-page.ts";
 import { withFeeRates } from "../../remote/fee-rates.ts";
 
 const FEES_MS = 3_600_000;
@@ -285,8 +286,9 @@ export abstract class BinanceConnector {
       const page = await this.fillsPage({ ...query, ...from, endTime });
       const known = fills.size;
       for (const fill of page) fills.set(`${fill.fillId} ${fill.orderId}`, fill);
+      if (page.length >= PAGE_ROWS && fills.size === known) throw repeatedPage();
       // Pages overlap by one trade, since both of its sides may be the account's.
-      if (page.length >= PAGE_ROWS && fills.size > known) from = { fromId: page[PAGE_ROWS - 1].fillId };
+      if (page.length >= PAGE_ROWS) from = { fromId: page[PAGE_ROWS - 1].fillId };
       else if (endTime === undefined) return [...fills.values()];
       else from = { startTime: nextMs };
     }

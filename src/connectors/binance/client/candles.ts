@@ -3,6 +3,7 @@ import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import { type CandleSpan, type ExchangeCandle, ConnectorError } from "../../connector.ts";
 import { finishedCandles, type CandleRow } from "../../candle-pages.ts";
+import { repeatedPage } from "../../repeated-page.ts";
 import { amountField } from "./answers.ts";
 import type { BinanceMarket } from "./listings.ts";
 import type { BinanceRest } from "./rest.ts";
@@ -32,7 +33,12 @@ const FUNDING_ROWS = 1_000;
 const amount = amountField.transform(Number);
 const rows = z.array(z.tuple([z.number(), amount, amount, amount, amount, amount], z.unknown()));
 const fundingRows = z.array(
-  z.object({ fundingTime: z.number(), fundingRate: z.coerce.number(), markPrice: z.coerce.number().catch(0) }),
+  z.object({
+    fundingTime: z.number(),
+    fundingRate: z.coerce.number(),
+    markPrice: z.coerce.number().catch(0),
+    rateType: z.string().catch(""),
+  }),
 );
 
 /** See `Exchange.candles`. It waits for room in the rate limit. */
@@ -70,21 +76,24 @@ export async function readFundingRates(
   fromMs: number,
   endTime: number,
 ): Promise<PaidRate[]> {
-  const paid: PaidRate[] = [];
+  const paid = new Map<string, PaidRate>();
   let startTime = Math.max(0, fromMs);
   while (startTime <= endTime) {
     const query = { symbol, startTime, endTime, limit: FUNDING_ROWS };
     const page = await patiently(() =>
       rest.send({ path: "fundingRate", query, weight: 1, kind: "history", security: "none" }, fundingRows),
     );
-    // Old rows have an empty price.
-    for (const { fundingTime, fundingRate, markPrice } of page)
-      paid.push({ timeMs: fundingTime, rate: fundingRate, ...(markPrice > 0 && { markPrice }) });
-    const lastMs = page.at(-1)?.fundingTime ?? -Infinity;
-    if (page.length < FUNDING_ROWS || lastMs < startTime) break;
-    startTime = lastMs + 1;
+    const known = paid.size;
+    for (const { fundingTime: timeMs, fundingRate: rate, markPrice, rateType } of page) {
+      // Old rows have an empty price.
+      paid.set(`${timeMs} ${rateType}`, { timeMs, rate, ...(markPrice > 0 && { markPrice }) });
+    }
+    if (page.length < FUNDING_ROWS) break;
+    if (paid.size === known) throw repeatedPage();
+    // Pages overlap, since a dividend may share its time with the regular payment.
+    startTime = page[FUNDING_ROWS - 1].fundingTime;
   }
-  return paid;
+  return [...paid.values()];
 }
 
 async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { ExchangeOrder, ExchangeOrderRequest, OrderReference } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
+import { repeatedPage } from "../../repeated-page.ts";
 import type { BinanceOrder } from "./answers.ts";
 import { isOwnId, MOVED_SUFFIX, orderAnswer, PAGE_ROWS } from "./answers.ts";
 import { errorOf, failureAnswer } from "./failures.ts";
@@ -84,6 +85,7 @@ async function lastListedAfter(rest: BinanceRest, link: BinanceOrder): Promise<B
     const page = await rest.send({ path: "allOrders", query, weight: 20 }, orderAnswer.array());
     for (const order of page) if (isLater(order, last)) last = order;
     if (page.length < PAGE_ROWS || last.mayBeReplaced !== true) return last === link ? undefined : last;
+    if (BigInt(page[PAGE_ROWS - 1].orderId) <= BigInt(orderId)) throw repeatedPage();
     orderId = page[PAGE_ROWS - 1].orderId;
   }
 }

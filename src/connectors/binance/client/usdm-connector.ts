@@ -16,20 +16,17 @@ import type {
   OrderReference,
 } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
-import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, PAGE_ROWS, readReport } from "./answers.ts";
+import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
 import { BinanceConnector } from "./binance-connector.ts";
 import { NO_SUCH_ROUTE } from "./failures.ts";
-import { RECV_WINDOW_MS } from "./rest.ts";
+import type { Income } from "./usdm-income.ts";
+import { FUNDING, HISTORY_MS, isOtherIncome, LIQUIDATION_CHARGE, OF_FILLS, readIncome } from "./usdm-income.ts";
 import { ALGO_PREFIX, readAlgoUpdate, UsdmStops } from "./usdm-stops.ts";
 import { UserSocket } from "./user-socket.ts";
 
 /** A listen key expires after an hour. */
 const KEEP_ALIVE_MS = 20 * 60_000;
-/** Binance lists fills and income for three months. */
-const HISTORY_MS = 89 * DAY_MS;
-/** The kinds of income that a desk books from fills and funding payments. */
-const OF_TRADING: ReadonlySet<string> = new Set(["REALIZED_PNL", "COMMISSION", "FUNDING_FEE"]);
 /** The symbol of a quarterly contract ends with its day of delivery. */
 const DATED_SYMBOL = /_\d{6}$/;
 const FORCED_ORDERS_MAX = 100;
@@ -42,9 +39,6 @@ const positions = z.array(
     entryPrice: amountField,
     liquidationPrice: amountField.optional().catch(undefined),
   }),
-);
-const incomes = z.array(
-  z.object({ symbol: z.string(), incomeType: z.string(), asset: z.string(), income: amountField, time: z.number() }),
 );
 const BALANCES = { path: "/fapi/v3/balance", weight: 5 } as const;
 const LISTEN_KEY = { path: "listenKey", weight: 1, kind: "cancel", security: "key" } as const;
@@ -64,6 +58,9 @@ export class UsdmConnector extends BinanceConnector implements Connector {
   protected readonly stops = new UsdmStops(this.rest);
   readonly isDeadManBySymbol = true;
   #keepAlive: NodeJS.Timeout | undefined;
+  #listener: AccountListener | undefined;
+  /** The latest time with more income than a page holds, of which the operator has been told. */
+  #crowdedMs = 0;
 
   async describe(): Promise<AccountFacts> {
     const rules = await this.rules();
@@ -86,6 +83,7 @@ export class UsdmConnector extends BinanceConnector implements Connector {
   }
 
   async listen(listener: AccountListener): Promise<void> {
+    this.#listener = listener;
     this.openOrderSocket(listener);
     const { listenKey } = await this.rest.send({ ...LISTEN_KEY, method: "POST" }, z.object({ listenKey: z.string() }));
     this.socket = new UserSocket({
@@ -204,18 +202,23 @@ export class UsdmConnector extends BinanceConnector implements Connector {
   }
 
   async funding(sinceMs: number): Promise<readonly FundingPayment[]> {
-    const rows = await this.#income(sinceMs, "FUNDING_FEE");
-    return rows.map(({ symbol, income, time }) => ({ symbol, amount: income, timeMs: time }));
+    return (await this.#income(sinceMs, FUNDING)).map(paymentOf);
+  }
+
+  async otherIncome(sinceMs: number): Promise<readonly FundingPayment[]> {
+    return (await this.#income(sinceMs)).filter((row) => this.#isOwnOtherIncome(row)).map(paymentOf);
   }
 
   async liquidationCharges(sinceMs: number): Promise<readonly LiquidationCharge[]> {
-    const rows = await this.#income(sinceMs, "INSURANCE_CLEAR");
+    const rows = await this.#income(sinceMs, LIQUIDATION_CHARGE);
     return rows.map(({ symbol, asset, income, time }) => ({ symbol, asset, amount: income, timeMs: time }));
   }
 
   async movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
+    const isOfTrading = ({ symbol, incomeType }: Income): boolean =>
+      this.options.symbols.includes(symbol) && (OF_FILLS.has(incomeType) || incomeType === FUNDING);
     return (await this.#income(sinceMs))
-      .filter(({ symbol, incomeType }) => !OF_TRADING.has(incomeType) || !this.options.symbols.includes(symbol))
+      .filter((row) => !isOfTrading(row) && !this.#isOwnOtherIncome(row))
       .map(({ asset, income, time }) => ({ asset, amount: income, timeMs: time }));
   }
 
@@ -250,19 +253,25 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     return mode?.multiAssetsMargin === true;
   }
 
-  async #income(sinceMs: number, incomeType?: string): Promise<z.infer<typeof incomes>> {
-    const all: z.infer<typeof incomes> = [];
-    // The clock may lag Binance's by up to the window.
-    const query = {
-      incomeType,
-      startTime: Math.max(sinceMs, this.nowMs() - HISTORY_MS),
-      endTime: this.nowMs() + RECV_WINDOW_MS,
-      limit: PAGE_ROWS,
+  #income(sinceMs: number, incomeType?: string): Promise<Income[]> {
+    const onCrowded = (timeMs: number): void => {
+      if (timeMs <= this.#crowdedMs) return;
+      this.#crowdedMs = timeMs;
+      this.#listener?.onNotice?.(
+        `Binance has more income at ${new Date(timeMs).toISOString()} than it lists at once. Transfers and the payments ` +
+          "in the desk's contracts are read apart; any other row of that time may show as a difference in the balance",
+      );
     };
-    for (let page = 1; ; page++) {
-      const rows = await this.rest.send({ path: "income", query: { ...query, page }, weight: 30 }, incomes);
-      all.push(...rows);
-      if (rows.length < PAGE_ROWS) return all;
-    }
+    return readIncome(this.rest, { sinceMs, incomeType, symbols: this.options.symbols, onCrowded });
   }
+
+  /** Whether a row is paid on one of the desk's contracts, in the asset in which that settles. */
+  #isOwnOtherIncome(row: Income): boolean {
+    const isInQuoteAsset = row.symbol.replace(DATED_SYMBOL, "").endsWith(row.asset);
+    return this.options.symbols.includes(row.symbol) && isInQuoteAsset && isOtherIncome(row);
+  }
+}
+
+function paymentOf({ symbol, income, time }: Income): FundingPayment {
+  return { symbol, amount: income, timeMs: time };
 }

@@ -20,6 +20,8 @@ import { BybitOrders, executionRow, orderRow, TRADES } from "./bybit-orders.ts";
 
 const RECV_WINDOW_MS = 5_000;
 const LIQUIDATION = "LIQUIDATION";
+/** The rows of the transaction log that fills and funding stand for. */
+const OF_TRADING: ReadonlySet<string> = new Set(["TRADE", "SETTLEMENT", "DELIVERY", "ADL", LIQUIDATION]);
 /** A fill is in the transaction log within this time. */
 const BOOKING_MS = 10_000;
 /** Timeouts, server errors, requests still being processed, and duplicate ids. */
@@ -226,12 +228,30 @@ export class BybitAccount extends BybitOrders {
     return rows.map(({ execFee, execTime }) => ({ amount: negated(execFee), timeMs: Number(execTime) }));
   }
 
+  override async otherIncome(markets: readonly MarketInterface[], sinceMs: number): Promise<FundingPayment[]> {
+    return (await this.#transactions(sinceMs, { category: undefined }))
+      .filter((row) => this.#isOtherIncome(row, markets))
+      .map(({ symbol, change, transactionTime }) => ({ symbol, amount: change, timeMs: Number(transactionTime) }));
+  }
+
   override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
-    const isOfMarkets = ({ symbol, category }: Transaction): boolean =>
-      category === this.category && markets.some(({ id }) => id === symbol);
+    const isOfTrading = (row: Transaction): boolean =>
+      this.#marketOf(row, markets) !== undefined && OF_TRADING.has(row.type);
     const rows = await this.#transactions(sinceMs, { category: undefined });
-    const charges = await this.#chargesAmong(rows.filter(isOfMarkets));
-    return [...rows.filter((row) => !isOfMarkets(row)), ...charges].map((row) => this.#movementOf(row));
+    const charges = await this.#chargesAmong(rows.filter(isOfTrading));
+    const others = rows.filter((row) => !isOfTrading(row) && !this.#isOtherIncome(row, markets));
+    return [...others, ...charges].map((row) => this.#movementOf(row));
+  }
+
+  #isOtherIncome(row: Transaction, markets: readonly MarketInterface[]): boolean {
+    const market = this.#marketOf(row, markets);
+    if (market?.contract !== true || OF_TRADING.has(row.type) || row.type.includes("TRANSFER")) return false;
+    return this.client.commonCurrencyCode(row.currency) === market.quote;
+  }
+
+  /** A spot market and its perpetual have the same symbol. */
+  #marketOf({ symbol, category }: Transaction, markets: readonly MarketInterface[]): MarketInterface | undefined {
+    return category === this.category ? markets.find(({ id }) => id === symbol) : undefined;
   }
 
   override async liquidationCharges(sinceMs: number): Promise<LiquidationCharge[]> {
@@ -279,6 +299,8 @@ export class BybitAccount extends BybitOrders {
 
 type Transaction = z.output<typeof transactionRow>;
 const transactionRow = z.object({
+  // It tells equal payments at one time from a row that two pages have.
+  id: z.string().catch(""),
   symbol: z.string(),
   category: z.string(),
   type: z.string().default(""),

@@ -21,6 +21,8 @@ import { closingOf, fillRow, LIQUIDATION_TRADES, OkxOrders, orderRow } from "./o
 
 /** The bills of trades, deliveries, liquidations, funding and deleveraging. */
 const OF_POSITION = new Set(["2", "3", "5", "8", "9"]);
+/** The bills of transfers, of conversions, of moves of margin, and of transfers to and from OKX's own bots. */
+const TRANSFERS = new Set(["1", "4", "6", "11", "12"]);
 const LIQUIDATION_BILL = "5";
 /** The fills of an order that OKX has just made by itself are no older than this. */
 const CLOSING_MS = 10_000;
@@ -167,13 +169,17 @@ export class OkxAccount extends OkxOrders {
     const byGroup = new Map<string, FeeRates>();
     const rates: FeeRates[] = [];
     for (const { id, baseId, quoteId, contract, info } of markets) {
-      const group = JSON.stringify([quoteId, (info as Params)["groupId"]]);
+      const { groupId } = info as Params;
+      const group = JSON.stringify([quoteId, groupId]);
       const suffix = contract !== true ? "" : quoteId === "USDT" ? "U" : "USDC";
-      // OKX states a charge as a negative rate.
-      const row = z.looseObject({}).transform((fees) => ({
-        makerFee: negated(amount.parse(fees[`maker${suffix}`])),
-        takerFee: negated(amount.parse(fees[`taker${suffix}`])),
-      }));
+      const row = feeRow.transform(({ feeGroup, ...deprecated }) => {
+        const { maker, taker } = feeGroup.find((each) => each.groupId === groupId) ?? {
+          maker: amount.parse(deprecated[`maker${suffix}`]),
+          taker: amount.parse(deprecated[`taker${suffix}`]),
+        };
+        // OKX states a charge as a negative rate.
+        return { makerFee: negated(maker), takerFee: negated(taker) };
+      });
       const params = {
         instType: this.instType,
         ...(contract === true ? { instFamily: `${baseId}-${quoteId}` } : { instId: id }),
@@ -218,12 +224,25 @@ export class OkxAccount extends OkxOrders {
       .map(({ balChg, ts }) => ({ amount: balChg, timeMs: Number(ts) }));
   }
 
+  override async otherIncome(markets: readonly MarketInterface[], sinceMs: number): Promise<FundingPayment[]> {
+    return (await this.#bills(sinceMs, {}))
+      .filter((bill) => this.#isOtherIncome(bill, markets))
+      .map(({ instId, balChg, ts }) => ({ symbol: instId, amount: balChg, timeMs: Number(ts) }));
+  }
+
+  #isOtherIncome({ instId, type, ccy }: Bill, markets: readonly MarketInterface[]): boolean {
+    const market = markets.find(({ id }) => id === instId);
+    if (market?.contract !== true || OF_POSITION.has(type) || TRANSFERS.has(type)) return false;
+    return this.client.commonCurrencyCode(ccy) === market.quote;
+  }
+
   override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
     const isOfPosition = ({ instType, instId, type }: Bill): boolean =>
       instType !== "MARGIN" && markets.some(({ id }) => id === instId) && OF_POSITION.has(type);
     const bills = await this.#bills(sinceMs, { instType: undefined });
     const charges = await this.#chargesAmong(bills.filter(isOfPosition));
-    return [...bills.filter((bill) => !isOfPosition(bill)), ...charges].map(({ ccy, balChg, ts }) => ({
+    const others = bills.filter((bill) => !isOfPosition(bill) && !this.#isOtherIncome(bill, markets));
+    return [...others, ...charges].map(({ ccy, balChg, ts }) => ({
       asset: this.client.commonCurrencyCode(ccy),
       amount: balChg,
       timeMs: Number(ts),
@@ -280,6 +299,10 @@ export class OkxAccount extends OkxOrders {
     return this.pages(method, { ...params, begin: sinceMs - 1 }, billRow);
   }
 }
+
+const feeRow = z.looseObject({
+  feeGroup: z.array(z.object({ groupId: z.string(), maker: amount, taker: amount })).catch([]),
+});
 
 const billIds = { instId: z.string(), billId: z.string().default(""), tradeId: z.string().default("") };
 const unlessEmpty = z.preprocess((value) => (value === "" ? undefined : value), amount.optional());

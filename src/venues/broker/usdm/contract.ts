@@ -49,8 +49,13 @@ export class Contract {
   stopsNeedPosition = false;
   readonly future: FutureTerms | undefined;
   readonly fundingIntervalMs: number;
-  readonly fundings: { readonly id: number; readonly time: number; readonly rate: Amount; readonly mark: Amount }[] =
-    [];
+  readonly fundings: {
+    readonly id: number;
+    readonly time: number;
+    readonly rate: Amount;
+    readonly mark: Amount;
+    readonly isSpecial?: true;
+  }[] = [];
   readonly markCandles = new Candles();
   readonly indexCandles = new Candles();
   /** Their ticks are 10^-8 of the index price. */

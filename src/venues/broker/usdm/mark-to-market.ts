@@ -1,9 +1,9 @@
 import type { Amount } from "../amount.ts";
 import { amountText, magnitude, smaller, sumOf, times } from "../amount.ts";
 import { remember } from "../history.ts";
-import { LIQUIDATION_FEE } from "./contract.ts";
+import { type Contract, LIQUIDATION_FEE } from "./contract.ts";
 import { notePositioning } from "./positioning.ts";
-import type { Holding, Position } from "./usdm-account.ts";
+import type { Holding, Income, Position } from "./usdm-account.ts";
 import { UsdmOrder } from "./usdm-account.ts";
 import type { UsdmBroker } from "./usdm-broker.ts";
 import { accountUpdate, positionUpdate } from "./usdm-payloads.ts";
@@ -30,11 +30,19 @@ export function markToMarket(broker: UsdmBroker): void {
   }
 }
 
-function payFunding(broker: UsdmBroker, { account, positions, isIsolated, contract }: Holding, rate: Amount): void {
+/** A perpetual on a share pays a dividend as a funding of its own: shorts pay it, and longs receive it. */
+export function payDividend(broker: UsdmBroker, contract: Contract, rate: Amount): void {
+  const time = broker.clock.now;
+  remember(contract.fundings, { id: time, time, rate: -rate, mark: contract.mark, isSpecial: true });
+  for (const account of broker.accounts) payFunding(broker, account.in(contract.market), -rate, "SPECIAL_FUNDING_FEE");
+}
+
+function payFunding(broker: UsdmBroker, holding: Holding, rate: Amount, type: Income["type"] = "FUNDING_FEE"): void {
+  const { account, positions, isIsolated, contract } = holding;
   for (const position of positions.filter(({ lots }) => lots !== 0)) {
     const amount = -times(position.notional, rate);
     if (isIsolated) position.isolatedWallet += amount;
-    broker.pay(account, "FUNDING_FEE", amount, contract.market);
+    broker.pay(account, type, amount, contract.market);
     account.listener?.(
       accountUpdate(account, "FUNDING_FEE", isIsolated ? [position] : [], amount, contract.market.symbol),
     );

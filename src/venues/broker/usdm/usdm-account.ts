@@ -14,7 +14,7 @@ export const POSITION_SIDES = ["BOTH", "LONG", "SHORT"] as const;
 export interface Income {
   readonly id: number;
   readonly time: number;
-  readonly type: "TRANSFER" | "REALIZED_PNL" | "FUNDING_FEE" | "COMMISSION" | "INSURANCE_CLEAR";
+  readonly type: "TRANSFER" | "REALIZED_PNL" | "FUNDING_FEE" | "SPECIAL_FUNDING_FEE" | "COMMISSION" | "INSURANCE_CLEAR";
   readonly amount: Amount;
   readonly symbol: string;
   readonly tradeId: string;
