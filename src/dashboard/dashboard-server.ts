@@ -281,7 +281,9 @@ async function tradesFor(
 ): Promise<TradeList | TradeChart> {
   const [desk, key] = [searchParams.get("desk"), searchParams.get("key")];
   const problems =
-    status.phase === "running" ? ["This desk keeps no results. Start it with --results to see its trades."] : [];
+    status.phase === "running"
+      ? ["A desk in a served market keeps no results. Start it with --results to see its trades."]
+      : [];
   const list = (await trades?.list(desk)) ?? { originMs: null, trades: [], problems };
   if (pathname === "/api/trades") return list;
   const trade = list.trades.find((each) => each.key === key);

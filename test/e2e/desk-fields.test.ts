@@ -75,6 +75,7 @@ test.each([
   expect(stderr).toContain("holder.py sets criteria.loss=70 for holder");
   expect([code, stdout]).toEqual([0, expect.stringContaining("outsideWindow")]);
 
-  place.write("printed.yaml", (await place.run(...words, "--print-scenario")).stdout);
-  expect((await place.run("run", "printed.yaml", "--dry-run")).stderr).toContain("the desk of holder.py is not read");
+  const printed = (await place.run(...words, "--print-scenario")).stdout;
+  place.write("printed.yaml", printed.replace(/^.*windowCloses.*\n/m, ""));
+  expect((await place.run("run", "printed.yaml")).stdout).toContain("outsideWindow");
 });

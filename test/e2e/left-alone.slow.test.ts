@@ -94,7 +94,7 @@ async function open(subject: ConnectorSubject, moreAgents = "") {
   return {
     rig,
     command,
-    live: () => command("live desk.yaml --confirm=alpha --no-supervise"),
+    live: () => command("live desk.yaml --confirm=alpha --no-supervise --whole-account"),
     held,
     stopped,
     status,

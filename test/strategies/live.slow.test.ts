@@ -51,7 +51,7 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
     );
     const live = ["live", scenario, "--confirm=alpha", "--desk", `${name}-desk`, "--results", name, "--no-dashboard"];
     // One process, so that the kill hits the desk itself.
-    live.push("--no-supervise");
+    live.push("--no-supervise", "--whole-account");
     const path = place.file(`${name}/fills.ndjson`);
     const fills = (): FillRow[] =>
       (existsSync(path) ? readFileSync(path, "utf8") : "")

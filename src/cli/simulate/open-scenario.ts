@@ -15,6 +15,8 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { type ChangedFields, type Setting, setFields, settingText } from "../../world/scenario/set-fields.ts";
 import { unitWarnings } from "../../world/scenario/unit-warnings.ts";
 import { parameterDoubts } from "../backtest/parameter-doubts.ts";
+import { fileDesksOf, withFileDesks } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 
 type Parameters = Readonly<Record<string, unknown>>;
 
@@ -47,7 +49,9 @@ export async function openScenario(
     throw changed !== undefined && error instanceof UserError ? inTermsOfFile(error, file, settings) : error;
   }
   if (changed !== undefined) checkOwnParameters(scenario, file, changed);
-  return { scenario: await withBarDesks(scenario, file), settings, namedFiles };
+  const hosted = await withBarDesks(scenario, file);
+  const fileDesks = await withConsole("stderr", () => fileDesksOf(hosted, file));
+  return { scenario: withFileDesks(hosted, fileDesks), settings, namedFiles };
 }
 
 /** @throws {UserError} */

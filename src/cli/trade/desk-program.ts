@@ -140,7 +140,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(keepAll)
     .option(
       "--results <folder>",
-      "folder for the summary, equity curve, fills and report, which continue after a restart",
+      "folder for the summary, equity curve, fills and report, which continue after a restart (default: results in the desk's folder)",
     )
     .addOption(
       new Option(

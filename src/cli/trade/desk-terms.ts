@@ -13,6 +13,8 @@ const deskTerms = z.strictObject({
   notify: z.array(z.enum(CHAT_SERVICES)).optional(),
   telegramUser: z.int().positive().optional(),
   offGroups: z.record(z.string(), z.string()).optional(),
+  /** Left out for the scenario that was made of a file, which has its guards already. */
+  guards: z.strictObject({ hasDefaultLimits: z.boolean(), unreadDesks: z.array(z.string()) }).optional(),
 });
 
 /** What a command has settled at its start, in place of the fields of a desk's scenario. */
@@ -41,7 +43,7 @@ export function withTerms(scenario: Scenario, terms: Terms): Scenario {
   return withGroupsOff({ ...scenario, agents, desks }, Object.fromEntries(offGroups));
 }
 
-export function deskWithTerms(desk: DeskSpec, terms: DeskTerms): DeskSpec {
+function deskWithTerms(desk: DeskSpec, terms: DeskTerms): DeskSpec {
   const { cash, budget, strategyBudgets = {}, notify, telegramUser } = terms;
   const unlisted = Object.keys(strategyBudgets).filter((name) => desk.strategies.every((each) => each.name !== name));
   const strategies = [...desk.strategies, ...unlisted.map((name) => strategySchema.parse({ name }))];

@@ -20,6 +20,7 @@ import { type StrategyScenario, yamlOf } from "./stated-scenario.ts";
 import { givenLimits } from "./strategy-limits.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { termLine } from "./terms-text.ts";
+import { Disagreement } from "../../runs/inputs/desk-fields/stricter-value.ts";
 
 /** The parts of a made scenario's text that a start without its strategy changes. */
 interface MadeFields {
@@ -65,7 +66,7 @@ export async function scenarioOfLastStart(
     makeOnTrial(withAnyGrids(parsed), group, create);
   });
   const isAboutRemovedField = parsed.removedFields?.some((place) => error.describe().includes(keyOf(place))) === true;
-  if (Object.keys(reasons).length === 0 && !isAboutRemovedField) return undefined;
+  if (Object.keys(reasons).length === 0 && !isAboutRemovedField && !(error instanceof Disagreement)) return undefined;
   const scenario = withGroupsOff(parsed, reasons);
   const limits = new Set(scenario.desks[0].limits.map(({ limit, value }) => `${limit}=${value}`));
   const lines = [

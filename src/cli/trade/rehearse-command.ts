@@ -18,7 +18,6 @@ import { DeskCode } from "../../live/code/desk-code.ts";
 import { checkChats } from "../../live/alerts/chat-services.ts";
 import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
 import { commandLine } from "../shell/shell-word.ts";
-import { warnOfUnreadExports } from "./start-code.ts";
 import { strategyNameOf } from "./strategy-file.ts";
 
 /** `tradeswarm rehearse`, with a scenario, a strategy's file or a swarm. @returns the exit code */
@@ -34,8 +33,9 @@ export async function rehearseCommand(files: readonly string[], options: TradeOp
   const contact = findContact(folder);
   if (contact !== undefined && !("exchanges" in contact && contact.exchanges.every((each) => hasPlayMoney(each))))
     throw new UserError(`--desk: ${folder.path} belongs to a desk that is not a rehearsal`);
-  const plan = await settlePlan(asked, { cash: made?.cash });
-  const [{ kept, spec }] = plan.desks;
+  const plan = await settlePlan(asked, { cash: made?.cash, isRehearsal: true });
+  const [{ kept, spec, warnings }] = plan.desks;
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
   checkChats(chatsOfDesk(spec));
   claimFolder(folder);
   new RehearsalEnd(folder).forget();
@@ -52,7 +52,7 @@ export async function rehearseCommand(files: readonly string[], options: TradeOp
   // Signals from made-up prices must not reach real desks.
   delete process.env["TRADESWARM_BUS"];
   await using standIns = new StandIns(folder.file(".stand-ins"), (text) => terminal.log(text));
-  const args = ["--stand-ins", JSON.stringify(await standIns.start(scenario)), "--results", folder.file("results")];
+  const args = ["--stand-ins", JSON.stringify(await standIns.start(scenario))];
   const title = [`${scenario.name}: a rehearsal with play money`, ...(made?.lines ?? [])].join("\n");
   const file = made?.path ?? files[0];
   return await attendDesks(plan, options, { file, title, accounts: { kind: "live", args }, hasStandby: true });
@@ -62,7 +62,6 @@ async function planOfFile(file: string, options: TradeOptions): Promise<TradePla
   const code = DeskCode.ofFiles(file);
   const scenario = await readDeskScenario(file, code);
   if (scenario.desks.length !== 1) throw new UserError(`${file}: expected one desk, found ${scenario.desks.length}`);
-  await warnOfUnreadExports(scenario, file);
   const [spec] = scenario.desks;
   return { scenario, code, desks: [{ spec, folder: new DeskFolder(folderOf(spec.name, options)), account: "live" }] };
 }

@@ -7,6 +7,9 @@ import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import {
   beginAnew,
   bindIfNew,
+  CHAIN_START,
+  chained,
+  lastOfKind,
   marketOf,
   openJournalDatabase,
   raiseFormat,
@@ -15,9 +18,10 @@ import { checkScenario } from "../../world/scenario/check.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { type AccountKind, keepTerms } from "../../live/desk/kept-terms.ts";
 import { settlePlan, type TermsFlags } from "./settle-terms.ts";
-import { accountWarnings, scenarioLines } from "./terms-text.ts";
+import { scenarioLines } from "./terms-text.ts";
 
 const CASH = { cash: { USDT: 500 } };
+const DEFAULTS = ["a dailyLossShareMax=10%", "a drawdownShareMax=25%"];
 const ETH = { symbol: "ETHUSDT", base: "ETH", quote: "USDT", tick: "0.01", lot: "0.001", referencePrice: "3000" };
 
 interface Start extends TermsFlags {
@@ -30,13 +34,25 @@ interface Start extends TermsFlags {
 function openDesk() {
   const folder = new DeskFolder(mkdtempSync(join(tmpdir(), "terms-")));
   onTestFinished(() => rmSync(folder.path, { recursive: true }));
+  let agentFile = "agent.ts";
+  let edits = 0;
 
-  function bind(account: AccountKind): void {
+  function bind(account: AccountKind, hasTraded = true): void {
     const database = openJournalDatabase(folder.journal, "alpha");
     const market = `${account}-1-digest`;
     if (marketOf(database) === "") bindIfNew(database, market);
     else if (marketOf(database) !== market) beginAnew(folder.journal, database, { market, body: "" });
+    const opened = '{"kind":"deskOpened"}';
+    if (hasTraded && lastOfKind(database, "deskOpened") === undefined)
+      database.prepare("INSERT INTO entries VALUES (1, 0, ?, ?)").run(opened, chained(CHAIN_START, 1, 0, opened));
     database.close();
+  }
+
+  /** Gives the agents a new file, which exports that as its desk. */
+  function exports(desk: object): void {
+    agentFile = `agent-${++edits}.mjs`;
+    const text = `export const desk = ${JSON.stringify(desk)};\nexport default () => ({});`;
+    writeFileSync(folder.file(agentFile), text);
   }
 
   async function start(desk: object, { account = "live", agents = [{}], venues = [{}], ...flags }: Start = {}) {
@@ -45,11 +61,15 @@ function openDesk() {
       name: "terms",
       venues: venues.map((more, at) => ({ name: `X${at}`, exchange: "binance", instruments: [ETH], ...more })),
       desks: [{ name: "alpha", ...desk }],
-      agents: agents.map((more, at) => ({ name: "abc"[at], file: "agent.ts", desk: "alpha", venue: "X0", ...more })),
+      agents: agents.map((more, at) => ({ name: "abc"[at], file: agentFile, desk: "alpha", venue: "X0", ...more })),
     };
     const written = parseScenario(JSON.stringify(fields), "terms.yaml", undefined, { isOpenEnded: true });
     const { scenario, desks } = await settlePlan(
-      { scenario: written, code: DeskCode.ofFiles("desk.yaml"), desks: [{ spec: written.desks[0], folder, account }] },
+      {
+        scenario: written,
+        code: DeskCode.ofFiles(folder.file("desk.yaml")),
+        desks: [{ spec: written.desks[0], folder, account }],
+      },
       flags,
     );
     const [settled] = desks;
@@ -59,11 +79,12 @@ function openDesk() {
     return {
       ...settled.spec,
       shares: settled.spec.strategies.map(({ budget }) => budget),
-      warned: [...accountWarnings(scenario, settled), ...settled.warnings].join("\n"),
+      guards: settled.spec.limits.map(({ of, limit, value }) => `${of} ${limit}=${value}`),
+      warned: settled.warnings.join("\n"),
       printed: scenarioLines(scenario, settled).join("\n"),
     };
   }
-  return { folder, bind, start };
+  return { folder, bind, exports, start };
 }
 
 test.each<[string, object, Start, number | undefined]>([
@@ -85,10 +106,88 @@ test.each<[string, object, Start, number | undefined]>([
   }
 });
 
-test("a new desk without cash starts with a warning, and is bound once its file states some", async () => {
+test("a new desk without cash is refused, also after a start that has not got as far as trading", async () => {
+  const { bind, start } = openDesk();
+  const refusal = /could use the whole account.*live \S*desk.yaml --confirm=alpha --cash 500.*--whole-account/;
+  await expect(start({})).rejects.toThrow(refusal);
+  bind("live", false);
+  await expect(start({})).rejects.toThrow(refusal);
+  await expect(start({ cash: { ETH: 1 } })).rejects.toThrow("no cash in USDT");
+  expect(await start({}, { cash: 500 })).toMatchObject({ budget: 500, guards: DEFAULTS });
+});
+
+test("cash that is deleted from the scenario does not hand over the account", async () => {
   const { start } = openDesk();
-  expect((await start({})).warned).toMatch(/may use the whole account.*--cash/);
-  expect((await start(CASH)).budget).toBe(500);
+  await start(CASH);
+  expect((await start({})).budget).toBe(500);
+});
+
+test.each<[object, string[]]>([
+  [{}, DEFAULTS],
+  [{ limits: [{ scope: "portfolio", limit: "drawdownMax", value: 200 }] }, ["portfolio drawdownMax=200", DEFAULTS[0]]],
+  [
+    { limits: [{ scope: "strategy", of: "a", limit: "dailyLossMax", value: "none" }] },
+    ["a dailyLossMax=none", DEFAULTS[1]],
+  ],
+  [{ swarm: { weights: { a: 1 } }, budget: 500 }, ["swarm dailyLossShareMax=10%", "swarm drawdownShareMax=25%"]],
+])("a new desk with %j has the default loss limits that it does not state, at each start", async (desk, guards) => {
+  for (const account of ["live", "paper"] as const) {
+    const { start } = openDesk();
+    expect((await start({ ...CASH, ...desk }, { account })).guards).toEqual(guards);
+    expect((await start({ ...CASH, ...desk }, { account })).guards).toEqual(guards);
+  }
+});
+
+test("a file's guards hold in a scenario, and of two the stricter one does", async () => {
+  const { exports, start } = openDesk();
+  exports({
+    state: "shadow",
+    criteria: { loss: 50, fillRate: 60 },
+    limits: { orderNotionalMax: 100, positionsMax: 9, drawdownMax: "40%" },
+    monitor: { breakers: [{ measure: "loss", above: 20 }] },
+    stops: "desk",
+    reconcileEvery: "2s",
+  });
+  const own = { scope: "strategy", of: "a" };
+  const started = await start({
+    ...CASH,
+    strategies: [{ name: "a", state: "enabled", criteria: { loss: 70, fillRate: 80 } }],
+    limits: [
+      { ...own, limit: "orderNotionalMax", value: 400 },
+      { ...own, limit: "positionsMax", value: 2 },
+    ],
+  });
+  expect(started.guards).toEqual(["a orderNotionalMax=100", "a positionsMax=2", "a drawdownShareMax=40%", DEFAULTS[0]]);
+  expect(started).toMatchObject({
+    strategies: [{ state: "shadow", criteria: { loss: "50", fillRate: 80 } }],
+    monitor: { breakers: [{ ...own, above: 20 }] },
+    reconcileEvery: 2e9,
+  });
+  expect(started.stops).toBeUndefined();
+});
+
+test.each<[object, string]>([
+  [{ limits: { windowCloses: "16:00" } }, "sets limits.windowCloses otherwise"],
+  [{ feeds: [{ venue: "BINANCE", maxAge: "5s" }] }, "does not fit this scenario"],
+  [{ drawers: 3 }, "cannot set its desk in this way"],
+])("a file that exports %j, which cannot hold, stops the start", async (exported, refusal) => {
+  const { exports, start } = openDesk();
+  exports(exported);
+  const limits = [{ scope: "strategy", of: "a", limit: "windowCloses", value: "17:00" }];
+  await expect(start({ ...CASH, limits })).rejects.toThrow(refusal);
+});
+
+test("a desk of an earlier release needs no cash and gets no new guard, until its owner edits one", async () => {
+  const { folder, bind, exports, start } = openDesk();
+  bind("live");
+  keepTerms(folder, { format: 1, account: "live", uses: "cash" });
+  exports({ state: "shadow" });
+  for (const started of [await start({}), await start({})]) {
+    expect(started).toMatchObject({ guards: [], strategies: [] });
+    expect([started.budget, started.warned]).toEqual([undefined, expect.stringContaining("until you edit")]);
+  }
+  exports({ limits: { positionsMax: 1 } });
+  expect(await start({})).toMatchObject({ guards: ["a positionsMax=1"], warned: "" });
 });
 
 test("a desk from before terms were kept goes on with the whole account, until --cash bounds it for good", async () => {

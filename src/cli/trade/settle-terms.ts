@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { chatsOf, type ChatService } from "../../desk/monitor/escalation.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { type KeptTerms, strategyTermsOf, TERMS_FILE, TERMS_FORMAT } from "../../live/desk/kept-terms.ts";
-import { readTerms } from "../../live/desk/migrate-folder.ts";
+import { journalStateOf, readTerms } from "../../live/desk/migrate-folder.ts";
 import { withLastListings } from "../../live/exchange-link/last-listings.ts";
 import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
@@ -12,11 +12,19 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { evidentAsset, type StatedCash, statedCash } from "../../world/scenario/stated-cash.ts";
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { divideBudget } from "./budget-shares.ts";
-import { type DeskTerms, deskWithTerms, type Terms, withTerms } from "./desk-terms.ts";
+import { type DeskTerms, type Terms, withTerms } from "./desk-terms.ts";
 import type { StartingDesk, TradeOptions, TradePlan } from "./trade-plan.ts";
+import { relative } from "node:path";
+import { type FileDesk, fileDesksOf, withFileDesks } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
+import { commandLine } from "../shell/shell-word.ts";
+import { guardsOf, unreadWarnings, withGuards } from "./scenario-guards.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 
 /** The options that set a desk's terms. */
-export type TermsFlags = Pick<TradeOptions, "cash" | "wholeAccount" | "notify" | "telegramUser" | "fresh">;
+export type TermsFlags = Pick<
+  TradeOptions,
+  "cash" | "wholeAccount" | "notify" | "telegramUser" | "fresh" | "isRehearsal" | "desk"
+>;
 
 export interface SettledDesk extends StartingDesk {
   readonly terms: DeskTerms;
@@ -36,18 +44,33 @@ export interface SettledPlan extends TradePlan {
 
 /** @throws {UserError} */
 export async function settlePlan(plan: TradePlan, flags: TermsFlags): Promise<SettledPlan> {
+  const fileDesks =
+    plan.made === undefined ? await withConsole("stderr", () => fileDesksOf(plan.scenario, plan.code.file)) : [];
+  // A simulated market also runs the agents that are on no desk.
+  if (plan.simulation !== undefined) withFileDesks(plan.scenario, fileDesks);
   const settled: SettledDesk[] = [];
-  for (const desk of plan.desks) settled.push(await settleTerms(plan.scenario, desk, flags));
+  for (const desk of plan.desks) {
+    const own = fileDesks.filter((each) => each.desk === desk.spec.name);
+    settled.push(await settleTerms(plan, { ...desk, fileDesks: own }, flags));
+  }
   const terms = Object.fromEntries(settled.map((desk) => [desk.spec.name, desk.terms]));
-  const desks = settled.map((desk) => ({ ...desk, spec: deskWithTerms(desk.spec, desk.terms) }));
-  return { ...plan, scenario: withTerms(plan.scenario, terms), desks, terms };
+  const scenario = withGuards(withTerms(plan.scenario, terms), fileDesks, terms);
+  const desks = settled.map((desk) => ({
+    ...desk,
+    spec: scenario.desks.find(({ name }) => name === desk.spec.name) ?? desk.spec,
+  }));
+  return { ...plan, scenario, desks, terms };
 }
 
 /**
  * Decides how much a desk may trade, from its scenario, the options and what its folder remembers. It writes nothing.
  * @throws {UserError}
  */
-async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsFlags): Promise<SettledDesk> {
+async function settleTerms(
+  { scenario, code, made }: TradePlan,
+  { fileDesks, ...desk }: StartingDesk & { readonly fileDesks: readonly FileDesk[] },
+  flags: TermsFlags,
+): Promise<SettledDesk> {
   const { spec, folder, account } = desk;
   const found = account === undefined || flags.fresh === true ? undefined : readTerms(folder, account);
   const last = found?.uses === "unknown" ? undefined : found;
@@ -66,7 +89,18 @@ async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsF
   const stated = asset === undefined ? undefined : statedCash(scenario, spec, asset);
   const ofFile = least(spec.budget, stated?.amount);
   const given = uses === "cash" ? givenCash(flags, last, ofFile) : undefined;
-  const budget = given?.cash ?? (isBounded ? ofFile : spec.budget);
+  // A start that was refused may have left a journal, and its desk is still a new one.
+  const hasTraded = !isNew && journalStateOf(folder)?.hasTraded === true;
+  // An edit that takes the cash out of the scenario does not hand over the whole account.
+  const lastBudget = hasTraded && last?.uses === "cash" ? last.strategy?.budget : undefined;
+  const budget = given?.cash ?? (isBounded ? (ofFile ?? lastBudget) : spec.budget);
+  const statesCash = (budget ?? ofFile) !== undefined || (asset === undefined && Object.keys(spec.cash).length > 0);
+  const lacksCash = account === "live" && !statesCash && flags.wholeAccount !== true;
+  if (lacksCash && !hasTraded && flags.isRehearsal !== true)
+    throw withoutCash(scenario, spec, { file: code.file, asset, desk: flags.desk });
+  const ofScenario = guardsOf(fileDesks, hasTraded ? last : undefined);
+  // In a simulated market, the scenario is an experiment with the limits that it states.
+  const guards = made === undefined ? { ...ofScenario, ...(!account && { hasDefaultLimits: false }) } : undefined;
 
   const shares = divideBudget(scenario, spec, { budget, cash: budget ?? stated?.amount, ofFile, asset, isNew });
   const terms: DeskTerms = {
@@ -76,10 +110,36 @@ async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsF
     notify: flags.notify && withChats(spec, flags.notify),
     telegramUser: flags.telegramUser,
     offGroups: scenario.offGroups,
+    guards,
   };
   const strategy = strategyTermsOf({ ...spec, budget });
-  const kept = account && { format: TERMS_FORMAT, account, uses, asset, given, strategy };
-  return { ...desk, terms, kept, isNew, stated, warnings: shares.warnings };
+  const kept = account && {
+    format: TERMS_FORMAT,
+    account,
+    uses,
+    asset,
+    given,
+    strategy,
+    ...(guards ?? { unreadDesks: [] }),
+  };
+  const warnings = [...shares.warnings, ...(guards === undefined ? [] : unreadWarnings(scenario, fileDesks, guards))];
+  return { ...desk, terms, kept, isNew, stated, warnings };
+}
+
+function withoutCash(
+  scenario: Scenario,
+  { name }: DeskSpec,
+  {
+    file,
+    asset,
+    desk,
+  }: { readonly file: string; readonly asset: string | undefined; readonly desk: string | undefined },
+): UserError {
+  const otherwise = marginedAssets(scenario).size > 0 ? "" : ", or all of the account with --whole-account";
+  const start = ["live", relative(".", file), `--confirm=${name}`, ...(desk === undefined ? [] : ["--desk", desk])];
+  return new UserError(
+    `${name} states no cash${asset === undefined ? "" : ` in ${asset}`}, so it could use the whole account. Give it the most that it may use, as in ${commandLine([...start, "--cash", "500"])}${otherwise}`,
+  );
 }
 
 function usesOf(

@@ -10,9 +10,6 @@ import { resolve } from "node:path";
 import { commandLine } from "../shell/shell-word.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import { viewOf } from "../../runs/code/kept-code.ts";
-import { withConsole } from "../../backtest/host/agent-console.ts";
-import { unreadExportWarnings } from "../../runs/inputs/desk-fields/unread-exports.ts";
-import type { Scenario } from "../../world/scenario/schema.ts";
 import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";
 
 export function codePlaceOf(folder: DeskFolder, { paper }: Pick<LiveCommandOptions, "paper">): CodePlace {
@@ -38,12 +35,6 @@ export function keyWarnings({ filesWithKeys }: DeskCode): string[] {
   return filesWithKeys.map(
     (path) => `${path} holds a key, so the desk keeps no copy of it, and reads it at each restart`,
   );
-}
-
-/** Keeps stdout free of what the files print. */
-export async function warnOfUnreadExports(scenario: Scenario, file: string): Promise<void> {
-  const warnings = await withConsole("stderr", () => unreadExportWarnings(scenario, file));
-  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
 }
 
 /** Makes this process run a copy of the code, and says so if the user's files differ from it. @throws {UserError} */

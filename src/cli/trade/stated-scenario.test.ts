@@ -217,21 +217,25 @@ test("an export that is no desk is refused", async () => {
   await expect(start(strategy({ drawers: 3 }))).rejects.toThrow("cannot set its desk in this way");
 });
 
-test("a swarm's file speaks for the desk, and a member's for that member", async () => {
+test("a swarm's file speaks for the desk, a member's for that member, and the stricter of the two holds", async () => {
   const ofAnn = {
     state: "shadow",
     criteria: { loss: 5, fillRate: 80 },
     limits: { positionsMax: 1, ordersPerSecondMax: 70 },
     monitor: { breakers: [BREAKER], escalation: [WEBHOOK] },
+    stops: "desk",
   };
   const desk = { "criteria.loss": 9, limits: { drawdownMax: "40%", windowCloses: "16:00" } };
   const started = await start(swarm(desk, ofAnn));
   expect(started.scenario.desks[0]).toMatchObject({
     strategies: [
-      { name: "ann", state: "shadow", criteria: { loss: "9", fillRate: 80 } },
+      { name: "ann", state: "shadow", criteria: { loss: "5", fillRate: 80 } },
       { name: "ben", state: "enabled", criteria: { loss: "9" } },
     ],
-    monitor: { breakers: [{ ...BREAKER, scope: "strategy", of: "ann" }], escalation: [{ to: { kind: "log" } }] },
+    monitor: {
+      breakers: [{ ...BREAKER, scope: "strategy", of: "ann" }],
+      escalation: [WEBHOOK, { to: { kind: "log" } }],
+    },
   });
   expect(limitsOf(started)).toEqual([
     "swarm dailyLossShareMax=10%",
@@ -242,9 +246,11 @@ test("a swarm's file speaks for the desk, and a member's for that member", async
     "ben ordersPerSecondMax=50",
     "ben windowCloses=16:00",
   ]);
-  expect(said(started, "note").join("\n")).toMatch(
-    /left out of dip.js.*: monitor.escalation\n.*criteria.loss of book.yaml holds/,
-  );
+  expect(said(started, "note").join("\n")).toContain("stops of dip.js would loosen the whole desk");
+  expect(
+    limitsOf(await start(swarm({ limits: { orderNotionalMax: 500 } }, { limits: { orderNotionalMax: 9 } }))),
+  ).toEqual(expect.arrayContaining(["ann orderNotionalMax=9", "ben orderNotionalMax=500"]));
+  expect(await refusal(swarm({ state: "enabled" }, ofAnn))).toContain("sets strategies.ann.state otherwise");
   expect(said(started, "loosens")).toEqual([
     "drawdownMax of swarm from 25% to 40%",
     "ordersPerSecondMax of ann from 50 to 70",
@@ -308,5 +314,6 @@ test("a swarm's backtest keeps the limits of the swarm's file and of a member's,
   ]);
   const overruled = await backtest(swarm({ "strategies.ann.state": "enabled" }, ofAnn));
   expect(doubts(overruled)).toEqual([expect.stringMatching(/^A backtest does not honour/)]);
-  expect(exitHours(await backtest(swarm({ limits: { windowCloses: "16:00" } }, ofAnn)))).toEqual([16, 16, 16, 16]);
+  expect(exitHours(await backtest(swarm({ limits: { windowCloses: "16:00" } })))).toEqual([16, 16, 16, 16]);
+  await expect(backtest(swarm({ limits: { windowCloses: "16:00" } }, ofAnn))).rejects.toThrow("make them agree");
 });

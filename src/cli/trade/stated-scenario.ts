@@ -1,21 +1,19 @@
 // Lays what the files say under `desk` over the scenario that a command line stands for.
 import { Document, isCollection, visit } from "yaml";
-import { type Problem, UserError } from "../../core/errors.ts";
+import { UserError } from "../../core/errors.ts";
 import { asMember, renamed, scopedLimitText, withStatedLimits } from "../../runs/inputs/desk-fields/member-desks.ts";
 import { type Fields, leavesOf, mergedFields } from "../../runs/inputs/desk-fields/merged-fields.ts";
 import type { StatedDesk, StatedLimit } from "../../runs/inputs/desk-fields/stated-desk.ts";
 import { limitsBeneath, sameLimitIn } from "../../runs/inputs/desk-fields/stated-limits.ts";
 import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
-import { withAnyGrids } from "../../runs/inputs/bar-desks.ts";
-import { ALLOWED_STEPS } from "../../runs/inputs/desk-fields/field-rules.ts";
-import { checkDeskMonitors } from "../../world/scenario/check-desk-monitor.ts";
-import { checkDesks } from "../../world/scenario/check-desks.ts";
+import { deskProblems } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
+import { Disagreement, stricterCriterion, stricterLimit } from "../../runs/inputs/desk-fields/stricter-value.ts";
+import { desk as deskSchema } from "../../world/scenario/desk-schema.ts";
 import { lacksListings } from "../../world/scenario/exchange-venues.ts";
-import { pathText } from "../../world/scenario/finding.ts";
 import { member } from "../../world/scenario/known-keys.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import { loosenedGuards } from "./loosened-guards.ts";
+import { loosenedGuards, loosens } from "../../runs/inputs/desk-fields/loosened-guards.ts";
 import { scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { termLine } from "./terms-text.ts";
@@ -39,7 +37,6 @@ interface Gathered {
   readonly strategy: StrategyFile;
   /** Those that mean what `--limit` means, its own among them. */
   readonly limits: LimitTexts;
-  /** A later one wins. */
   readonly desks: readonly StatedDesk[];
   readonly notes: readonly string[];
 }
@@ -70,8 +67,8 @@ export function statedScenario(
     const text = statedText(left.desk);
     if (text !== "") lines.push(termLine("desk", `${desk.file} sets ${text}`));
     notes.push(...left.notes);
-    stated = mergedFields(stated, fieldsOf(left.desk), (path) =>
-      notes.push(`${path} of ${desk.file} holds, and not that of the member's file`),
+    stated = mergedFields(stated, fieldsOf(left.desk), (path, lower, upper) =>
+      stricterAt(path, lower, upper, desk.file),
     );
   }
   const fields = { ...generated.fields, desks: [mergedFields(generated.fields.desks[0], withLog(stated))] };
@@ -96,19 +93,38 @@ function gather(strategy: StrategyFile, given: LimitTexts): Gathered {
   }
 
   const limited = withStatedLimits(swarm, given, (own) => swarm.opened.find((each) => each.name === own)?.desk);
-  const parts = swarm.opened.flatMap((each) => (each.desk === undefined ? [] : asMember(each.desk, each.name)));
-  const leftOut = parts
-    .filter((part) => part.leftOut.length > 0)
-    .map(
-      (part) =>
-        `left out of ${part.stated.file}, since only the swarm's file speaks for the whole desk: ${part.leftOut.join(", ")}`,
-    );
+  const parts = swarm.opened.flatMap((each) =>
+    each.desk === undefined ? [] : withoutLoosening(asMember(each.desk, each.name)),
+  );
   return {
     strategy: { ...strategy, swarm: { ...swarm, members: limited.swarm.members } },
     limits: limited.limits,
     desks: [...parts.map(({ stated }) => stated), ...(swarm.desk === undefined ? [] : [swarm.desk])],
-    notes: [...new Set([...limited.notes, ...limited.memberNotes, ...leftOut])],
+    notes: [...new Set([...limited.notes, ...parts.flatMap(({ notes }) => notes)])],
   };
+}
+
+/** A member must not weaken the guards of the others. */
+function withoutLoosening(stated: StatedDesk): { stated: StatedDesk; notes: string[] } {
+  const usual = deskSchema.parse({ name: "desk" });
+  let fields: Fields = {};
+  const notes: string[] = [];
+  for (const [path, value] of leavesOf(stated.fields)) {
+    const field = path.split(".").reduceRight((inner, key) => ({ [key]: inner }), value) as Fields;
+    if (loosens(usual, deskSchema.parse({ name: "desk", ...field })))
+      notes.push(`${path} of ${stated.file} would loosen the whole desk, which only the swarm's file may`);
+    else fields = mergedFields(fields, field);
+  }
+  return { stated: { ...stated, fields }, notes };
+}
+
+/** The value of a field that two files of a swarm set differently. @throws {Disagreement} */
+function stricterAt(path: string, lower: unknown, upper: unknown, file: string): unknown {
+  const criterion = /^strategies\..+\.criteria\.(\w+)$/.exec(path)?.[1];
+  if (criterion !== undefined) return stricterCriterion(criterion, lower, upper);
+  const limit = /^limits\..+\.(\w+Max)\.value$/.exec(path)?.[1];
+  if (limit !== undefined) return stricterLimit(limit, lower as LimitTexts[string], upper as LimitTexts[string], file);
+  throw new Disagreement(path, file);
 }
 
 /** Leaves out what an option sets too. */
@@ -175,7 +191,7 @@ function checkedScenario(fields: Fields, desks: readonly StatedDesk[]): Scenario
   try {
     const scenario = scenarioOfFields(fields);
     // These checks would otherwise wait for the exchange's listings, and so for the desk's own process.
-    const early = lacksListings(scenario) ? checkDesk(withAnyGrids(scenario)) : [];
+    const early = lacksListings(scenario) ? deskProblems(scenario) : [];
     if (early.length > 0) throw new UserError("the scenario of these options has problems", { problems: early });
     return scenario;
   } catch (error) {
@@ -184,13 +200,6 @@ function checkedScenario(fields: Fields, desks: readonly StatedDesk[]): Scenario
     const problems = error.problems.map(({ path, message }) => ({ path: placeOf(path, fields), message }));
     throw new UserError(`the desk of ${files} does not fit this run`, { problems });
   }
-}
-
-/** Without what depends on the assets, which are not known yet. */
-function checkDesk(scenario: Scenario): Problem[] {
-  return [...checkDesks(scenario), ...checkDeskMonitors(scenario)]
-    .filter(({ path }) => ALLOWED_STEPS.includes(String(path[2])) && path[0] === "desks" && path.at(-1) !== "value")
-    .map(({ path, message }) => ({ path: pathText(path), message }));
 }
 
 /** The index of a limit counts the generated ones too, so its name stands for it. */

@@ -160,7 +160,7 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   const isBesideOthers = existing === undefined && options.desk === undefined;
   const warnings = [...shown.warnings, ...(isBesideOthers ? earlierDeskWarnings(folder, prefix, scenario) : [])];
   const [{ name }] = scenario.desks;
-  const results = options.results ?? folder.file("results");
+  const results = options.results ?? folder.results;
   const again = [
     mode,
     "FILE",
@@ -171,7 +171,7 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   ];
   const text = `# To continue the same desk from this file: ${commandLine(again)}\n${yaml}`;
   const next = mode === "live" ? ["parity", results] : shown.next;
-  const made = { ...shown, path, text, cash, warnings, results, next };
+  const made = { ...shown, path, text, cash, warnings, next };
   return { scenario, code, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
 }
 

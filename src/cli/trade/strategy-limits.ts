@@ -59,7 +59,7 @@ export function givenLimits({ limit = [] }: StrategyFlags): LimitTexts {
  */
 function standingLimits(loss: LossLimit, cash: number, terms: ExistingDesk["terms"]): LimitTexts {
   const { money, share } = loss;
-  const usualShare = `${loss.defaultPercent}%`;
+  const usualShare = defaultShare(loss);
   if (terms === undefined) return { [share]: usualShare };
   const usualAmount = defaultAmount(loss, cash);
   if (terms === "unknown") return { [share]: usualShare, [money]: usualAmount };
@@ -73,6 +73,10 @@ function standingLimits(loss: LossLimit, cash: number, terms: ExistingDesk["term
     limits[money] = wasDefault ? usualAmount : stricter(money, lossLimits[money], usualAmount);
   }
   return Object.keys(limits).length > 0 ? limits : { [money]: usualAmount };
+}
+
+export function defaultShare({ defaultPercent }: LossLimit): string {
+  return `${defaultPercent}%`;
 }
 
 function defaultAmount({ defaultPercent }: LossLimit, cash: number): number {

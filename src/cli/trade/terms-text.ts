@@ -1,6 +1,5 @@
 import { budgetOf } from "../../world/desk/desk-accounts.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
-import { marginedAssets } from "../../world/scenario/described-instruments.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { chatsOfDesk, type SettledDesk } from "./settle-terms.ts";
@@ -33,15 +32,6 @@ export function scenarioLines(scenario: Scenario, desk: SettledDesk): string[] {
     ),
     termLine("limits", some(limits) || "none (the desk's limits in the scenario set them)"),
     ...(chats.length === 0 ? [] : [termLine("notify", chats.join(", "))]),
-  ];
-}
-
-/** What a desk's owner must know even under `--quiet`: that more than the stated cash is at risk. */
-export function accountWarnings(scenario: Scenario, { spec, kept, stated }: SettledDesk): string[] {
-  if (kept?.account !== "live" || kept.uses === "wholeAccount" || marginedAssets(scenario).size > 0) return [];
-  if (spec.budget !== undefined) return [];
-  return [
-    `${spec.name} states no cash${stated === undefined ? "" : ` in ${stated.asset}`}, so it may use the whole account. To bound it, add --cash ${stated?.amount ?? "AMOUNT"} once; to go on without this warning, add --whole-account once`,
   ];
 }
 

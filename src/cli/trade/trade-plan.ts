@@ -56,8 +56,6 @@ export interface MadeScenario {
   readonly place: string;
   readonly lines: readonly string[];
   readonly warnings: readonly string[];
-  /** The folder of a live desk's results. */
-  readonly results: string;
   /** The command to suggest at the end. */
   readonly next: readonly string[] | undefined;
 }

@@ -82,7 +82,7 @@ export const LIMITS: readonly LimitEntry[] = Object.entries(table).map(([name, [
   meaning,
 }));
 
-/** Each kind of loss can be limited in money and as a share. `defaultPercent` is for a strategy's new desk. */
+/** Each kind of loss can be limited in money and as a share. `defaultPercent` is for a new desk. */
 export const LOSS_LIMITS = {
   dailyLoss: { money: "dailyLossMax", share: "dailyLossShareMax", defaultPercent: 10 },
   drawdown: { money: "drawdownMax", share: "drawdownShareMax", defaultPercent: 25 },

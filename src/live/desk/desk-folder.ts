@@ -43,6 +43,11 @@ export class DeskFolder {
     return this.file("journal.db");
   }
 
+  /** Where its results are kept, unless `--results` names another folder. */
+  get results(): string {
+    return this.file("results");
+  }
+
   file(name: string): string {
     return join(this.path, name);
   }

@@ -69,6 +69,8 @@ export interface DeskProcessOptions {
   readonly tape?: Pick<SessionRecorderOptions, "folder" | "files" | "keepsAll"> | undefined;
   /** Called before the desk's first event. The clock counts the events that it handles, as its tape does. */
   readonly onDesk?: (desk: Desk, clock: { readonly events: number; readonly nowNs: Nanos }) => void;
+  /** Called at the first start of a desk that an earlier release has run. */
+  readonly onMigrated?: () => void;
   readonly log: (text: string) => void;
 }
 
@@ -246,7 +248,7 @@ export class DeskProcess {
       );
       if (lost.signal.aborted) throw endError(String(lost.signal.reason));
       if (market === undefined) return undefined;
-      migrateFolder(folder, log);
+      if (migrateFolder(folder, log)) options.onMigrated?.();
       if (journal.bind(market)) {
         if (desk.memory.lastNs > -Infinity)
           throw new StartOver(

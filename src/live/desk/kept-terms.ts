@@ -28,6 +28,10 @@ const keptTerms = z.object({
   given: z.object({ cash: z.number().positive(), stated: z.number().optional() }).optional(),
   /** Left out if the desk has no budget, or if nothing tells what it had. */
   strategy: strategyTerms.optional(),
+  /** Whether a scenario's desk has the default loss limits. One that an earlier release has begun does not. */
+  hasDefaultLimits: z.boolean().optional(),
+  /** The digests of the `desk` exports that it has traded without. Each holds from its next edit on. */
+  unreadDesks: z.array(z.string()).optional(),
 });
 
 /** A desk's terms. They hold at later starts, until an option changes them. */

@@ -37,16 +37,21 @@ export interface LostTerms {
   readonly strategy: StrategyTerms | undefined;
 }
 
-/** Call it when the desk has taken the lead. A disk that takes nothing must not keep a desk from its stops, so it never throws. */
-export function migrateFolder(folder: DeskFolder, log: (text: string) => void): void {
+/**
+ * Call it when the desk has taken the lead. A disk that takes nothing must not keep a desk from its stops, so it never throws.
+ * @returns whether it has taken forward a desk that an earlier release has run
+ */
+export function migrateFolder(folder: DeskFolder, log: (text: string) => void): boolean {
   try {
     const journal = journalStateOf(folder);
-    if (journal === undefined || journal.isMigrated) return;
+    if (journal === undefined || journal.isMigrated) return false;
     migrateTerms(folder);
     raiseFormat(folder.journal);
     if (journal.hasTraded) log(`its journal now has format ${JOURNAL_FORMAT}, which earlier releases refuse`);
+    return journal.hasTraded;
   } catch (error) {
     log(`its folder could not be upgraded, so the next start tries again: ${errorText(error)}`);
+    return false;
   }
 }
 

@@ -38,7 +38,8 @@ export function limitsOfSwarm({ members }: Swarm, given: LimitTexts, place = "--
     }
     const parts =
       BY_WEIGHT.includes(name) && value !== "none" ? startingShares(amountOf(name, value), weights) : undefined;
-    for (const [at, limits] of byMember.entries()) limits[name] = stricter(name, parts?.[at] ?? value, limits[name]);
+    for (const [at, limits] of byMember.entries())
+      limits[name] = stricterOfMember(name, parts?.[at] ?? value, limits[name]);
   }
   return { ofSum, byMember };
 }
@@ -56,6 +57,17 @@ export function stricter(
   // One that cannot be read is passed on, so that its error is not lost.
   if (firstValue === undefined) return first;
   return secondValue === undefined || secondValue < firstValue ? second : first;
+}
+
+/** A swarm's `none` lifts no limit of a member. */
+function stricterOfMember(
+  name: string,
+  ofSwarm: LimitTexts[string],
+  own: LimitTexts[string] | undefined,
+): typeof ofSwarm {
+  if (ofSwarm === "none") return own ?? ofSwarm;
+  if (typeof ofSwarm === "boolean" && own === !ofSwarm) return name !== "mayHold";
+  return stricter(name, ofSwarm, own);
 }
 
 function amountOf(name: string, value: LimitTexts[string]): number {

@@ -1,9 +1,9 @@
-// A swarm's desk from its own file and from those of its members. A member's file speaks only for that member.
+// A swarm's desk from its own file and from those of its members. Of two limits for one member, the stricter holds.
 import type { LimitTexts, Swarm } from "../swarm-file.ts";
 import { limitsOfSwarm, stricter } from "../swarm-limits.ts";
-import { type Fields, leavesOf } from "./merged-fields.ts";
 import type { Scoped, StatedDesk, StatedLimit } from "./stated-desk.ts";
 import { limitsBeneath } from "./stated-limits.ts";
+import { stricterLimit } from "./stricter-value.ts";
 
 export interface SwarmWithLimits {
   /** Its members have all of their limits. */
@@ -12,8 +12,6 @@ export interface SwarmWithLimits {
   readonly limits: LimitTexts;
   /** The limits of the swarm's file that have given way. */
   readonly notes: readonly string[];
-  /** The same for the members' own files. */
-  readonly memberNotes: readonly string[];
 }
 
 /**
@@ -31,17 +29,18 @@ export function withStatedLimits(
   const limits = { ...ofFile.limits, ...given };
   const { byMember } = limitsOfSwarm(swarm, limits);
   const notes = [...ofFile.notes];
-  const memberNotes: string[] = [];
   const members = swarm.members.map((member, at) => {
     if (swarm.desk !== undefined)
       notes.push(...limitsBeneath({ file: `the member ${member.name}`, limits: member.limits }, byMember[at]).notes);
     const stated = statedBy(member.name);
     if (stated === undefined) return member;
-    const own = limitsBeneath(asMember(stated, member.name).stated, byMember[at]);
-    memberNotes.push(...own.notes);
-    return { ...member, limits: { ...own.limits, ...member.limits } };
+    const own = Object.entries(limitsOfWhole(stated)).map(([name, value]): [string, typeof value] => [
+      name,
+      stricterLimit(name, byMember[at][name] ?? "none", value, stated.file),
+    ]);
+    return { ...member, limits: { ...member.limits, ...Object.fromEntries(own) } };
   });
-  return { swarm: { ...swarm, members }, limits, notes, memberNotes };
+  return { swarm: { ...swarm, members }, limits, notes };
 }
 
 /** The file's one strategy under the name that it has on the desk. */
@@ -56,27 +55,23 @@ export function renamed(stated: StatedDesk, name: string): StatedDesk {
   };
 }
 
-/** What was said of its whole desk now holds for the member alone. @returns also the paths for which that cannot be */
-export function asMember(stated: StatedDesk, name: string): { stated: StatedDesk; leftOut: string[] } {
-  const isOwn = ({ scope = "portfolio" }: Scoped): boolean => scope === "portfolio" || scope === "strategy";
-  const owned = <Item extends Scoped>(items: readonly Item[]): Item[] =>
-    items.filter(isOwn).map((item) => ({ ...item, scope: "strategy", of: name }));
-  const { monitor, ...others } = stated.fields;
-  const { breakers = [], ...ofMonitor } = (monitor ?? {}) as Fields & { readonly breakers?: readonly Scoped[] };
-  const leftOut = [
-    ...stated.scopedLimits.filter((item) => !isOwn(item)).map((item) => scopedLimitText(item)),
-    ...breakers.flatMap((breaker, at) => (isOwn(breaker) ? [] : `monitor.breakers[${at}]`)),
-    ...[...leavesOf(ofMonitor, "monitor."), ...leavesOf(others)].map(([path]) => path),
-  ];
-  const ownBreakers = owned(breakers);
+/** What the file says of its portfolio now holds for its own strategy alone. */
+export function asMember(stated: StatedDesk, name: string): StatedDesk {
+  const owned = <Item extends Scoped>(item: Item): Item =>
+    ["portfolio", "strategy"].includes(item.scope ?? "portfolio") ? { ...item, scope: "strategy", of: name } : item;
+  const { kill, monitor } = stated.fields as {
+    readonly kill?: readonly Scoped[];
+    readonly monitor?: { readonly breakers?: readonly Scoped[] };
+  };
   return {
-    stated: {
-      ...renamed(stated, name),
-      limits: limitsOfWhole(stated),
-      scopedLimits: owned(stated.scopedLimits).filter(({ at }) => at !== undefined),
-      fields: ownBreakers.length === 0 ? {} : { monitor: { breakers: ownBreakers } },
+    ...renamed(stated, name),
+    limits: limitsOfWhole(stated),
+    scopedLimits: stated.scopedLimits.filter((item) => !isOfWhole(item)).map(owned),
+    fields: {
+      ...stated.fields,
+      kill: kill?.map(owned),
+      monitor: monitor && { ...monitor, breakers: monitor.breakers?.map(owned) },
     },
-    leftOut,
   };
 }
 

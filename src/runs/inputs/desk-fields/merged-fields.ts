@@ -13,14 +13,17 @@ const ITEM_KEYS: ReadonlyMap<string, readonly string[]> = new Map([
   ["feeds", ["venue"]],
 ]);
 
-/** @param onReplaced hears the path of each value of `under` that gives way to another */
-export function mergedFields(under: Fields, over: Fields, onReplaced?: (path: string) => void): Fields {
+/** @param choose gives the value of a path at which the two differ; that of `over` by default */
+export function mergedFields(
+  under: Fields,
+  over: Fields,
+  choose: (path: string, lower: unknown, upper: unknown) => unknown = (_path, _lower, upper) => upper,
+): Fields {
   const mergedAt = (path: string, lower: unknown, upper: unknown): unknown => {
     if (lower === undefined || upper === undefined) return upper ?? lower;
     if (Array.isArray(lower) && Array.isArray(upper)) return mergedItems(path, lower, upper);
     if (isMapping(lower) && isMapping(upper)) return mergedMappings(`${path}.`, lower, upper);
-    if (!isDeepStrictEqual(lower, upper)) onReplaced?.(path);
-    return upper;
+    return isDeepStrictEqual(lower, upper) ? upper : choose(path, lower, upper);
   };
   const mergedMappings = (prefix: string, lower: Fields, upper: Fields): Fields => {
     const keys = Object.keys({ ...lower, ...upper });
@@ -28,7 +31,7 @@ export function mergedFields(under: Fields, over: Fields, onReplaced?: (path: st
   };
   const mergedItems = (path: string, lower: readonly unknown[], upper: readonly unknown[]): unknown[] => {
     const keys = ITEM_KEYS.get(path);
-    if (keys === undefined) return [...lower, ...upper];
+    if (keys === undefined) return joined(lower, upper);
     const nameOf = (item: unknown): string =>
       keys.flatMap((key) => (member(item, key) as string | undefined) ?? []).join(".");
     const added = [...upper];
@@ -39,6 +42,11 @@ export function mergedFields(under: Fields, over: Fields, onReplaced?: (path: st
     return [...kept, ...added];
   };
   return mergedMappings("", under, over);
+}
+
+/** The first list, and then what only the second has. */
+export function joined<Item>(first: readonly Item[], second: readonly Item[]): Item[] {
+  return [...first, ...second.filter((item) => !first.some((each) => isDeepStrictEqual(each, item)))];
 }
 
 export function isMapping(value: unknown): value is Fields {

@@ -1,11 +1,11 @@
 // Where a desk is less guarded than another, in words for the start.
-import { formatDuration } from "../../core/duration.ts";
-import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
-import { LIMITS, LOSS_LIMITS } from "../../desk/model/limits.ts";
-import { RECOVERIES_MAX } from "../../desk/monitor/passing-halts.ts";
-import { limitValue } from "../../world/desk/limit-value.ts";
-import { supervision } from "../../world/scenario/desk-supervision-schema.ts";
-import type { DeskSpec, LimitSpec } from "../../world/scenario/desk-schema.ts";
+import { formatDuration } from "../../../core/duration.ts";
+import { DEFAULT_INGEST_POLICY } from "../../../desk/ingest/ingest-policy.ts";
+import { LIMITS, LOSS_LIMITS } from "../../../desk/model/limits.ts";
+import { RECOVERIES_MAX } from "../../../desk/monitor/passing-halts.ts";
+import { limitValue } from "../../../world/desk/limit-value.ts";
+import { supervision } from "../../../world/scenario/desk-supervision-schema.ts";
+import type { DeskSpec, LimitSpec } from "../../../world/scenario/desk-schema.ts";
 
 /** Enough to compare any two amounts that a person writes. */
 const DECIMALS = 8;
@@ -44,6 +44,12 @@ export function loosenedGuards(usual: DeskSpec, desk: DeskSpec): string[] {
       if (to === "enabled")
         found.push(`switches: ${name} is enabled at ${formatDuration(at)}, whatever has stopped it`);
   return found;
+}
+
+/** Whether a change of a desk weakens any of its guards. */
+export function loosens(before: DeskSpec, after: DeskSpec): boolean {
+  const known = loosenedGuards(before, before);
+  return loosenedGuards(before, after).some((text) => !known.includes(text));
 }
 
 /** The limits of `usual` that the desk lacks or has raised, from its start on. */
