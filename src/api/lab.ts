@@ -7,5 +7,7 @@ export { sweep } from "../backtest/program/sweep.ts";
 export type { InstrumentDescription, InstrumentDescriptions } from "../model/instrument-description.ts";
 
 import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+import { allowSlowHandshakes } from "../store/handshake-time.ts";
 
 avoidCompilerFault();
+allowSlowHandshakes();

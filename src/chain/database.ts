@@ -13,6 +13,8 @@ export function openDatabase(path: string, tables: string): DatabaseSync {
     const format = Number(database.prepare("PRAGMA user_version").get()?.["user_version"]);
     if (format > FORMAT) throw new Error(`expected format ${FORMAT}, found ${format}`);
     database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
+    // On macOS, only these make a sync flush the drive. Other systems ignore them.
+    database.exec("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
     if (format === 0) database.exec(`BEGIN IMMEDIATE; ${tables}; PRAGMA user_version = ${FORMAT}; COMMIT`);
     return database;
   } catch (error) {

@@ -1,6 +1,13 @@
 import { describe, expect, test } from "vitest";
 
-import { ExitCode, UserError } from "./errors.ts";
+import { errorMessage, ExitCode, UserError } from "./errors.ts";
+
+test("a connection that has failed at several addresses names each failure", () => {
+  const attempts = [new Error("connect ETIMEDOUT 192.0.2.1:443"), new Error("connect ENETUNREACH ::1:443")];
+  expect(errorMessage(new AggregateError(attempts))).toBe(
+    "connect ETIMEDOUT 192.0.2.1:443, connect ENETUNREACH ::1:443",
+  );
+});
 
 describe("UserError", () => {
   test("lists every problem on its own line, with position and path", () => {

@@ -43,8 +43,9 @@ export function throwDescribed(error: unknown): never {
   throw error;
 }
 
-/** The message of whatever was thrown. */
+/** The message of whatever was thrown. A connection that has failed at several addresses has only those of its attempts. */
 export function errorMessage(error: unknown): string {
+  if (error instanceof AggregateError && error.message === "") return error.errors.map(errorMessage).join(", ");
   return error instanceof Error ? error.message : String(error);
 }
 

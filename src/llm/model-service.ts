@@ -9,6 +9,7 @@ import { endpointOf } from "./endpoint.ts";
 import type { Dialect } from "./providers.ts";
 import { PROVIDERS, serverOf } from "./providers.ts";
 import { standInReply } from "./stand-in.ts";
+import { errorMessage } from "../core/errors.ts";
 
 const MESSAGE_CHARS_MAX = 400;
 /** Shorter keys are the dummies that local servers take, and removing one would damage every answer. */
@@ -114,9 +115,9 @@ function failureOf(error: unknown): ModelAnswer {
   // The parser's own message quotes a piece of the text.
   if (error instanceof SyntaxError) return broken("the server's answer is not JSON");
   if (error instanceof RangeError) return broken(error.message);
-  const { code, message } = error as NodeJS.ErrnoException;
+  const { code } = error as NodeJS.ErrnoException;
   return {
-    failure: { kind: "unavailable", message: `the model's server cannot be reached: ${message || code}` },
+    failure: { kind: "unavailable", message: `the model's server cannot be reached: ${errorMessage(error) || code}` },
     usage: NEVER_SENT.has(code) ? NO_USAGE : null,
   };
 }

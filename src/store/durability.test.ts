@@ -39,3 +39,11 @@ test("a run's journal does not trust a sync that follows a failed one", () => {
   expect(() => writer.sync()).toThrow("EIO");
   expect(() => writer.sync()).toThrow("EIO");
 });
+
+test("a desk's journal has macOS flush the drive", () => {
+  using database = openJournalDatabase(join(folder, "flushed"), "alpha");
+  const settings = ["fullfsync", "checkpoint_fullfsync"].map(
+    (name) => database.prepare(`PRAGMA ${name}`).get()?.[name],
+  );
+  expect(settings).toEqual([1, 1]);
+});

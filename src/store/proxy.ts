@@ -4,6 +4,7 @@ import type { Agent, IncomingMessage } from "node:http";
 import { isIPv6, type Socket } from "node:net";
 import { unescape } from "node:querystring";
 import { proxyFor, type ProxySettings, type Target } from "./proxy-settings.ts";
+import { errorMessage } from "../core/errors.ts";
 
 const TUNNEL_MS_MAX = 30_000;
 
@@ -84,7 +85,7 @@ async function openTunnel(proxy: URL, { host, port }: Target, signal?: AbortSign
     return socket;
   } catch (error) {
     request.on("error", () => undefined).destroy();
-    throw new Error(`the proxy ${proxy.host} does not connect to ${path}: ${(error as Error).message}`, {
+    throw new Error(`the proxy ${proxy.host} does not connect to ${path}: ${errorMessage(error)}`, {
       cause: error,
     });
   } finally {

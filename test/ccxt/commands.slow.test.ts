@@ -25,7 +25,7 @@ const AGENT = `export default ({ market }) => {
 
 const ROUTES = ["okx-perp", "coinbase", "bybit", "kraken"] as const;
 
-function deskAt(venue: LoopbackVenue) {
+function deskAt(venue: LoopbackVenue, keys = "X") {
   const cwd = mkdtempSync(join(tmpdir(), "ccxt-"));
   writeFileSync(join(cwd, "agent.ts"), AGENT);
   writeFileSync(
@@ -53,7 +53,12 @@ desks: [{ name: alpha, reconcileEvery: ${venue.exchange === "kraken" ? "1m" : "1
     rmSync(cwd, { recursive: true, maxRetries: 5 });
   });
   const start = (line: string) => {
-    const env = { ...process.env, X_API_KEY: KEYS.key, X_API_SECRET: KEYS.secret, X_API_PASSPHRASE: KEYS.passphrase };
+    const env = {
+      ...process.env,
+      [`${keys}_API_KEY`]: KEYS.key,
+      [`${keys}_API_SECRET`]: KEYS.secret,
+      [`${keys}_API_PASSPHRASE`]: KEYS.passphrase,
+    };
     const child = spawn(process.execPath, [join(import.meta.dirname, "../../bin/tradeswarm.js"), ...line.split(" ")], {
       cwd,
       env,
@@ -109,6 +114,17 @@ test.each(ROUTES)(
     expect(Object.values(KEYS).filter((secret) => all.includes(secret))).toEqual([]);
   },
 );
+
+test("the README's line for the USA and the EU starts a desk", async () => {
+  const readme = readFileSync(join(import.meta.dirname, "../../README.md"), "utf8");
+  const [line] = /(?<=^npx tradeswarm )live .*--exchange kraken.*$/m.exec(readme)!;
+  const venue = await startVenue("kraken");
+  const { start } = deskAt(venue, "KRAKEN");
+  expect(await start("new strategy dip").exit).toBe(0);
+  // The stand-in lists only this pair.
+  const live = start(`${line.replace("BTCUSD", "BTCUSDT")} --address ${venue.address}`);
+  await eventually(() => expect(live.output).toContain("trades, epoch 1"));
+});
 
 test("live refuses a key that may withdraw, and kill cancels with it", async () => {
   const venue = await startVenue("okx");

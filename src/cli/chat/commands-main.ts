@@ -10,8 +10,10 @@ import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
 import { ChatCommands } from "./chat-commands.ts";
 import { CommandJournal } from "./command-journal.ts";
 import { DeskRemote } from "./desk-remote.ts";
+import { allowSlowHandshakes } from "../../store/handshake-time.ts";
 
 avoidCompilerFault();
+allowSlowHandshakes();
 
 const DELIVERY_MS_MAX = 5_000;
 

@@ -2,12 +2,14 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { useProxy } from "../../store/proxy.ts";
 import { readProxySettings } from "../../store/proxy-settings.ts";
 import { READER_GONE } from "./interrupt.ts";
+import { allowSlowHandshakes } from "../../store/handshake-time.ts";
 
 /** What a process does once, however many commands it runs. */
 export function prepareProcess(): void {
   process.stdout.on("error", endWithReader);
   // A closed stderr must not abort the command.
   process.stderr.on("error", () => undefined);
+  allowSlowHandshakes();
   followProxySettings();
 }
 

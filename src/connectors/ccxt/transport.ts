@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { addAbortListener } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Exchange as Client } from "ccxt";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
@@ -200,6 +200,11 @@ export class Transport {
       const text = await boundedText(response.body, BytesMax.state, "the answer");
       attempt.answer = { status: response.status, headers: response.headers, text };
       return new Response(response.body && text, response);
+    } catch (error) {
+      // ccxt quotes only the cause's own message, which is empty where several addresses were tried.
+      if (error instanceof Error && error.cause instanceof AggregateError)
+        error.cause.message = errorMessage(error.cause);
+      throw error;
     } finally {
       clearTimeout(timer);
     }

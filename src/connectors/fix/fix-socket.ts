@@ -9,6 +9,7 @@ import { FixSession } from "../../fix/session.ts";
 import type { Admit } from "../../fix/session.ts";
 import type { InitiatorTerms } from "../../fix/session-terms.ts";
 import { tunnelTo } from "../../store/proxy.ts";
+import { errorMessage } from "../../core/errors.ts";
 
 const TICK_MS = 100;
 const CONNECT_TIMEOUT_MS = 30_000;
@@ -87,7 +88,7 @@ export function sessionOn(
   socket
     .setNoDelay()
     .on("data", (data: Buffer) => inward(() => session.receive(data.toString("latin1"))))
-    .on("error", (error) => inward(() => session.close(error.message)))
+    .on("error", (error) => inward(() => session.close(errorMessage(error))))
     .on("end", () => inward(() => session.close("the peer closed the connection")))
     .on("close", () => inward(() => session.close("the connection was closed")));
   return session;

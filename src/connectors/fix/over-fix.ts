@@ -9,6 +9,7 @@ import type {
   ExchangeSpec,
   OrderReference,
 } from "../connector.ts";
+import { ConnectorError } from "../connector.ts";
 import { Tag } from "../../fix/trading-tags.ts";
 import { Type } from "./message-types.ts";
 import { FixLink } from "./fix-link.ts";
@@ -94,6 +95,9 @@ class FixOrders implements Pick<Connector, "listen" | "submit" | "cancel" | "clo
       return await this.#entry.submit(order);
     } catch (error) {
       this.#sent.delete(clientOrderId);
+      // The session may refuse what the exchange's own connector takes, and a position must not stay open for that.
+      const isRefused = error instanceof ConnectorError && error.outcome === "refused";
+      if (order.isExit === true && isRefused && error.reason !== "postOnlyWouldTrade") return this.#rest.submit(order);
       throw error;
     }
   }

@@ -3,7 +3,7 @@ import { appendFileSync, createReadStream, existsSync, mkdirSync, rmSync, statSy
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { renameDurably } from "../../store/durable-name.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
@@ -42,7 +42,7 @@ export async function downloadChecked(download: Download): Promise<Outcome> {
       const { message, cause } = error as Error;
       if (error instanceof PauseRequested) ({ pauseMs } = error);
       if (attempt === RETRY_DELAYS_MS.length || pauseMs > PAUSE_MS_MAX) {
-        const why = cause instanceof Error ? `${message} (${cause.message})` : message;
+        const why = cause instanceof Error ? `${message} (${errorMessage(cause)})` : message;
         throw new UserError(`${download.url}: ${why}; run the command again to resume`, { exitCode: ExitCode.failed });
       }
     } finally {

@@ -5,8 +5,10 @@ import type { HistoryQuestion, NamesQuestion, NewsQuestion } from "../../trading
 import { SeriesAnswers } from "./series-answers.ts";
 import { SeriesFile, type SeriesSource } from "./series-file.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { allowSlowHandshakes } from "../../store/handshake-time.ts";
 
 avoidCompilerFault();
+allowSlowHandshakes();
 
 export interface FollowerRequest {
   readonly number: number;

@@ -20,8 +20,10 @@ import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
 import type { AgentWork, Outcome, Results, ScenarioWork, StudyWork, Task, Work } from "./work.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
 import { isSample } from "../../data/samples/sample-names.ts";
+import { allowSlowHandshakes } from "../../store/handshake-time.ts";
 
 avoidCompilerFault();
+allowSlowHandshakes();
 
 // The process in which a worker runs the jobs of one parcel. Its argument is the folder with the parcel's files.
 

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { FrameReader, FrameWriter } from "./frames.ts";
+import { errorMessage } from "../../core/errors.ts";
 
 /** The heartbeat interval, and the silence after which a peer is disconnected. */
 const BEAT_MS = 500;
@@ -43,7 +44,7 @@ export class RecordChannel {
       const problem = this.#isOpen ? reader.read(chunk) : undefined;
       if (problem !== undefined) this.close(`it does not speak the protocol: ${problem}`);
     });
-    socket.on("error", (error) => this.close(error.message));
+    socket.on("error", (error) => this.close(errorMessage(error)));
     socket.on("close", () => this.close("the other side ended it"));
     this.#beat = setInterval(() => this.#onBeat(), BEAT_MS);
     this.#beat.unref();

@@ -53,6 +53,8 @@ export function connect(path: string): DatabaseSync {
   let database: DatabaseSync;
   try {
     database = new DatabaseSync(path, { timeout: BUSY_MS });
+    // On macOS, only these make a sync flush the drive. Other systems ignore them.
+    database.exec("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
   } catch (error) {
     throw readable(path, error);
   }

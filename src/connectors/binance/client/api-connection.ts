@@ -6,6 +6,7 @@ import { ConnectorError } from "../../connector.ts";
 import { FRAME_BYTES_MAX, frameProblem } from "../../feeds/frame-limits.ts";
 import { parseAnswer, publishedLimit } from "./answers.ts";
 import { requestFrame } from "./request-frame.ts";
+import { errorMessage } from "../../../core/errors.ts";
 
 // Times are counted in looks, so that a pause of this process does not count against the exchange.
 const LOOK_MS = 1_000;
@@ -82,7 +83,7 @@ export class ApiConnection {
     socket.on("ping", () => this.#hear());
     socket.on("pong", () => this.#hear());
     socket.on("message", (data: Buffer) => this.#onFrame(data.toString()));
-    socket.on("error", ({ message }) => this.end(message));
+    socket.on("error", (error) => this.end(errorMessage(error)));
     socket.on("close", () => this.end("the connection was closed"));
   }
 

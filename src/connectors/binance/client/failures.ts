@@ -21,7 +21,7 @@ const CERTAIN_FAILURES: ReadonlySet<string> = new Set([
 /** The first pause that Binance suggests after such a failure. */
 const OVERLOAD_PAUSE_MS = 200;
 /** "This operation is not supported", as the WebSocket API says of a method that it lacks. */
-export const NO_SUCH_METHOD = -1020;
+const NO_SUCH_METHOD = -1020;
 /** Stands for the code that an answer with this HTTP status lacks. */
 export const NO_SUCH_ROUTE = 404;
 
@@ -97,6 +97,11 @@ export function failureOf({ request, status, body, retryAfterMs, isOfUsdm }: Fai
   if (code === 0 && status !== NO_SUCH_ROUTE && (kind === "order" || kind === "exit"))
     return new ConnectorError("unknown", message);
   return new ConnectorError("refused", message, { reason: reasonOf(code, msg), isOfKey: KEY_CODES.has(code) });
+}
+
+/** Whether a refusal is about the WebSocket API itself, so that REST may take the same request. */
+export function concernsSocket(failure: z.infer<typeof failureAnswer> | undefined): boolean {
+  return failure !== undefined && (failure.code === NO_SUCH_METHOD || /WebSocket.* not enabled/i.test(failure.msg));
 }
 
 /** The results of both halves of a failed cancel-replace; undefined unless its cancel has succeeded. */

@@ -1,6 +1,6 @@
 // What the local exchange cannot be: a day old, silent, or at odds with its own REST API. Time is simulated.
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import { type AddressInfo, Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -146,11 +146,44 @@ test.each([
   expect(await answer).toMatchObject({ outcome });
 });
 
-test("a method that only the socket lacks goes by REST from then on", async () => {
+test.each([
+  { code: -1020, msg: "This operation is not supported." },
+  { code: -2010, msg: "WebSocket API trading is not enabled." },
+])("after $msg even entries go by REST", async (error) => {
   const exchange = await new Scripted().open();
   const answer = exchange.send();
-  await exchange.answer(0, { status: 400, error: { code: -1020, msg: "This operation is not supported." } });
+  await exchange.answer(0, { status: 400, error });
   expect([await answer, await exchange.send(), exchange.requests.length]).toEqual(["by REST", "by REST", 1]);
+  expect(exchange.notices).toEqual([expect.stringContaining(error.msg)]);
+});
+
+const REFUSAL = { status: 400, error: { code: -2010, msg: "A reason of tomorrow." } };
+const HALF_DONE = { cancelResult: "SUCCESS", newOrderResponse: REFUSAL.error };
+test.each([
+  ["exit", REFUSAL, "by REST"],
+  ["cancel", REFUSAL, "by REST"],
+  ["order", REFUSAL, { outcome: "refused" }],
+  ["exit", { status: 400, error: { code: -1007, msg: "Timeout" } }, { outcome: "unknown" }],
+  ["exit", { status: 503, error: REFUSAL.error }, { outcome: "unknown" }],
+  ["exit", { status: 409, error: { code: -2021, msg: "partially failed", data: HALF_DONE } }, { outcome: "refused" }],
+] as const)("an %s that the socket answers with %j ends as %j", async (kind, frame, end) => {
+  const exchange = await new Scripted().open();
+  const answer = exchange.send({ ...ORDER, kind });
+  await exchange.answer(0, frame);
+  expect([await answer]).toMatchObject([end]);
+});
+
+test("an exit that REST refuses too is not tried a third time", async () => {
+  const exchange = await new Scripted().open();
+  const refuse = vi.fn<RequestListener>((_, response) => response.writeHead(400).end(JSON.stringify(REFUSAL.error)));
+  exchange.server.removeAllListeners("request").on("request", refuse);
+  const answer = exchange.send({ ...ORDER, kind: "exit" });
+  await exchange.answer(0, REFUSAL);
+  expect([await answer, refuse.mock.calls.length, exchange.requests.length]).toMatchObject([
+    { outcome: "refused" },
+    1,
+    1,
+  ]);
 });
 
 test("the socket's counts and pauses hold for REST too", async () => {

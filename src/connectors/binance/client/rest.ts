@@ -1,6 +1,6 @@
 import { createPrivateKey, sign } from "node:crypto";
 import { z } from "zod";
-import { UserError } from "../../../core/errors.ts";
+import { errorMessage, UserError } from "../../../core/errors.ts";
 import { LeanRequests, type PlainAnswer, type PlainRequest } from "./lean-requests.ts";
 import type { ExchangeKeys, OrderWay } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
@@ -8,10 +8,10 @@ import { parseAnswer } from "./answers.ts";
 import type { RequestBudget, RequestKind } from "./request-budget.ts";
 import {
   BAD_TIMESTAMP,
+  concernsSocket,
   failureAnswer,
   failureOf,
   halvesOf,
-  NO_SUCH_METHOD,
   NO_SUCH_ROUTE,
   TOO_MANY_ORDERS,
 } from "./failures.ts";
@@ -63,7 +63,7 @@ interface BinanceRestOptions {
   readonly maySend?: MaySend;
 }
 
-/** Signs and sends requests, each once, by REST or by the WebSocket API, and classifies their failures. */
+/** Signs and sends requests by REST or by the WebSocket API, and classifies their failures. None takes effect twice. */
 export class BinanceRest {
   readonly budget: RequestBudget;
   readonly #options: BinanceRestOptions;
@@ -71,9 +71,10 @@ export class BinanceRest {
   readonly #requests = new LeanRequests();
   /** By the paths of requests, of which there are few. */
   readonly #addresses = new Map<string, Pick<URL, "origin" | "pathname">>();
-  /** Methods that the WebSocket API has refused as unknown. */
+  /** Methods that the WebSocket API has refused as not for it. */
   readonly #restOnly = new Set<string>();
   #socket: OrderSocket | undefined;
+  #onNotice: ((text: string) => void) | undefined;
   /** If it is set, requests that could go either way go by this one or fail. */
   #onlyWay: OrderWay | undefined;
   #isClosed = false;
@@ -106,6 +107,7 @@ export class BinanceRest {
   /** Begins to open the WebSocket API, by which requests with a `socketMethod` go whenever it is up. */
   openSocket({ url, weight, probe }: SocketTerms, onNotice: (text: string) => void): void {
     if (this.#isClosed) return;
+    this.#onNotice = onNotice;
     this.#socket ??= new OrderSocket({
       url,
       countAttempt: () => this.#count("read", weight),
@@ -157,13 +159,15 @@ export class BinanceRest {
     const body = "text" in response ? parseAnswer(response.text) : response.body;
     const { status } = response;
     const ok = status >= 200 && status < 300;
-    const code = ok ? 0 : (failureAnswer.safeParse(body).data?.code ?? 0);
+    const failure = ok ? undefined : failureAnswer.safeParse(body).data;
+    const code = failure?.code ?? 0;
     const scope = code === TOO_MANY_ORDERS ? "orders" : "all";
     let retryAfterMs = 0;
     if (!("text" in response)) retryAfterMs = this.budget.onSocketAnswer(response, sentMs, scope);
     else if (request.hasOwnLimit !== true) retryAfterMs = this.budget.onResponse(response, sentMs, scope);
-    // The one refusal that REST does not share. Any other would only be refused again.
-    if (connection !== undefined && kind !== "read" && status < 500 && code === NO_SUCH_METHOD) {
+    if (connection !== undefined && kind !== "read" && status < 500 && concernsSocket(failure)) {
+      if (!this.#restOnly.has(socketMethod))
+        this.#onNotice?.(`${socketMethod} goes by REST from now on, since the WebSocket API says: ${failure?.msg}`);
       this.#restOnly.add(socketMethod);
       return this.send(request, schema);
     }
@@ -177,11 +181,13 @@ export class BinanceRest {
       throw new ConnectorError("unknown", `${path}: unexpected answer at "${issue.path.join(".")}": ${issue.message}`);
     }
     const error = failureOf({ request, status, body, retryAfterMs, isOfUsdm: this.#isOfUsdm(path) });
-    if (code === BAD_TIMESTAMP && error.outcome === "refused" && request.security !== "none") {
-      await this.synchronize().catch(() => undefined);
-      throw new ConnectorError("limited", error.message);
-    }
-    throw error;
+    const isClockOff = code === BAD_TIMESTAMP && error.outcome === "refused" && request.security !== "none";
+    if (isClockOff) await this.synchronize().catch(() => undefined);
+    // A pause that Binance demands holds for REST too, and a request that is half done cannot be sent again as a whole.
+    const mayGoByRest = this.#onlyWay === undefined && retryAfterMs === 0 && halvesOf(body) === undefined;
+    if (connection !== undefined && mayGoByRest && deservesSecondWay(kind, error))
+      return this.#send(request, schema, undefined);
+    throw isClockOff ? new ConnectorError("limited", error.message) : error;
   }
 
   #count(kind: RequestKind, weight: number): void {
@@ -195,11 +201,9 @@ export class BinanceRest {
     try {
       return await this.#requests.send(signed);
     } catch (error) {
-      const { message, cause } = error as Error;
-      throw new ConnectorError(
-        "unknown",
-        `no answer from ${signed.origin}: ${cause instanceof Error ? cause.message : message}`,
-      );
+      const { cause } = error as Error;
+      const why = errorMessage(cause instanceof Error ? cause : error);
+      throw new ConnectorError("unknown", `no answer from ${signed.origin}: ${why}`);
     }
   }
 
@@ -233,6 +237,16 @@ export class BinanceRest {
     this.#addresses.set(path, { origin, pathname });
     return { origin, pathname };
   }
+}
+
+/**
+ * Whether a request that the socket has refused gets one try by REST. Nobody knows all reasons that REST does not share, and a
+ * position must not stay open for one of them. A cancel counts too, since on spot a stop holds the coins that an exit needs.
+ */
+function deservesSecondWay(kind: RequestKind, { outcome, reason }: ConnectorError): boolean {
+  // These two are what a post-only order and a late cancel must expect.
+  if (outcome === "unknown" || reason === "postOnlyWouldTrade" || reason === "unknownOrder") return false;
+  return kind === "exit" || kind === "cancel";
 }
 
 /** Signs by HMAC, or by RSA or Ed25519 if the secret is a private key. @throws {UserError} for a damaged key */

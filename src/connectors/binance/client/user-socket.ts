@@ -4,6 +4,7 @@ import { FRAME_BYTES_MAX } from "../../feeds/frame-limits.ts";
 import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
 import { proxyAgent } from "../../../store/proxy.ts";
+import { errorMessage } from "../../../core/errors.ts";
 
 /** A quiet account sends nothing, so only pings tell a dead connection from an idle one. */
 const PING_MS = 5_000;
@@ -49,7 +50,7 @@ export class UserSocket {
       else if (this.#onEnd === onLost) socket.ping();
     }, PING_MS);
     socket.on("pong", () => (unanswered = 0));
-    socket.on("error", ({ message }) => this.end(message));
+    socket.on("error", (error) => this.end(errorMessage(error)));
     socket.on("close", () => this.end("the connection was closed"));
     socket.on("open", () => (subscription === undefined ? onReady() : socket.send(JSON.stringify(subscription()))));
     socket.on("message", (data: Buffer) => {
