@@ -132,6 +132,8 @@ export interface Exchange {
 export interface Connector {
   /** How long after it was sent an order can still take effect. */
   readonly arrivalMs: number;
+  /** Whether the exchange guarantees that, as by a receive window. Only then is an entry that it does not know repeated. */
+  readonly refusesLateOrders?: boolean;
   nowMs(): number;
   /** Measures the clock's offset. Called first, and every few minutes; afterwards all other methods work. */
   synchronize(): Promise<void>;

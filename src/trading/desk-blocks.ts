@@ -28,7 +28,7 @@ export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
     ...desk.kill.engaged.map((kill) => killBlock(kill, { endsByItself: desk.passingHalts.endsByItself(kill) })),
     ...limitBlocks(desk, nowNs),
     ...accessBlocks(desk),
-    ...orderBlocks(desk),
+    ...orderBlocks(desk, nowNs),
     ...desk.options.listing.venues.flatMap((_, venue) => venueBlocks(desk, venue, nowNs)),
     ...strategyBlocks(desk),
     ...desk.roster.agents.flatMap((_, agent) => agentBlock(desk, agent, nowNs) ?? []),
@@ -86,7 +86,7 @@ export function* accessBlocks({ path: { portfolio, execution, accounts } }: Desk
 }
 
 /** A cut line leaves many orders and fills in doubt, so only the first of each is named. */
-function* orderBlocks({ path: { portfolio, execution } }: Desk): Iterable<Block> {
+function* orderBlocks({ path: { portfolio, execution, givenUp } }: Desk, nowNs: Nanos): Iterable<Block> {
   const { venues, markets } = portfolio.listing;
   const stray = portfolio.quarantine.list().at(0);
   if (stray !== undefined)
@@ -98,6 +98,8 @@ function* orderBlocks({ path: { portfolio, execution } }: Desk): Iterable<Block>
     return status === "unknown" && keyRefusal === undefined && !isAwaited;
   });
   if (unknown !== undefined) yield blockOf("orderUnknown", `order ${unknown.clientOrderId}`);
+  const awaited = givenUp.awaitedEntries(nowNs).at(0);
+  if (awaited !== undefined) yield blockOf("mayArriveLate", `order ${awaited.clientOrderId}`);
 }
 
 function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {

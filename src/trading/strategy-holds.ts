@@ -17,7 +17,7 @@ export interface Held {
 }
 
 /** These blocks hold back only some orders, or show in a strategy's own state. */
-const NO_HOLDS: ReadonlySet<BlockName> = new Set(["orderUnknown", "coinsLocked", "switchedOff"]);
+const NO_HOLDS: ReadonlySet<BlockName> = new Set(["orderUnknown", "mayArriveLate", "coinsLocked", "switchedOff"]);
 
 /** Adds to each strategy or member what holds it back. @param blocks the desk's, so that no line can contradict them */
 export function withHolds<Row extends { readonly name: string }>(

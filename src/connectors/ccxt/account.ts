@@ -63,6 +63,7 @@ const PLAIN_DEAD_MAN = /okx|^(?:kraken|htx|woo|bingx)$/;
 export class Account {
   /** Without a known expiry of requests, this outlasts the usual timeouts of gateways, and Coinbase's tokens. */
   readonly arrivalMs: number = 130_000;
+  readonly refusesLateOrders: boolean = false;
   protected readonly client: Client;
   protected readonly venue: CcxtVenue;
 

@@ -44,6 +44,7 @@ const FEES_MS = 3_600_000;
 /** An account at any exchange of ccxt, in the scenario's symbols and in quantities of the base asset. */
 export class CcxtConnector implements Connector {
   readonly arrivalMs: number;
+  readonly refusesLateOrders: boolean;
   readonly armDeadMan?: (afterMs: number) => Promise<void>;
   readonly movements?: (sinceMs: number) => Promise<readonly BalanceMovement[]>;
   readonly liquidationCharges?: (sinceMs: number) => Promise<readonly LiquidationCharge[]>;
@@ -65,6 +66,7 @@ export class CcxtConnector implements Connector {
     this.#client = venue.client(this.#closed.signal, keys);
     this.#account = new AccountClass(this.#client, venue);
     this.arrivalMs = this.#account.arrivalMs;
+    this.refusesLateOrders = this.#account.refusesLateOrders;
     if (this.#account.hasDeadMan)
       this.armDeadMan = async (afterMs) => {
         await this.#run("cancel", () => this.#client.cancelAllOrdersAfter(afterMs));

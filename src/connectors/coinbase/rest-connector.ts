@@ -31,6 +31,7 @@ const SEEN_MAX = 20_000;
 /** An account at Coinbase Exchange over REST: queries, stops, and the way out while FIX is down. */
 export class CoinbaseConnector implements Connector {
   readonly arrivalMs: number;
+  readonly refusesLateOrders = true;
   readonly #spec: ExchangeSpec;
   readonly #signed: CoinbaseRest;
   readonly #keyless: CoinbaseRest;

@@ -40,6 +40,7 @@ interface Account {
 /** A wallet as an account at an exchange. An order is one swap, which fills in full or not at all, or a V3 position. */
 export class SwapConnector implements Connector {
   readonly arrivalMs = 5_000;
+  readonly refusesLateOrders = true;
   readonly #settings: OpenSettings;
   readonly #markets: Readonly<Record<string, PoolMarket>>;
   readonly #etherPrices: EtherPrices;

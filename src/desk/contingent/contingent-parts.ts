@@ -84,8 +84,17 @@ export function awaitsPoolPrice(order: ContingentOrder, qtyLots: Lots, { risk, e
 export function wantedLots(order: ContingentOrder, parts: Iterable<OrderRecord>, path: OrderPath): Lots {
   if (!order.isExit) return order.lots;
   const working = path.risk.desk.exposure.working(order.agent, order.market, activeLeg(order).side);
-  if (isTriggered(order)) return Math.min(order.lots, heldLots(order, path));
+  if (isTriggered(order)) return Math.min(order.lots, heldLots(order, path) - unlistedLots(order, path));
   return Math.min(targetLots(order, path.risk.desk), heldLots(order, path) - working + leavesOf(parts));
+}
+
+/** What the agent's other exits have closed already, although their fills are not listed yet. */
+function unlistedLots(order: ContingentOrder, { execution }: OrderPath): Lots {
+  const others = [...execution.orders.closers].filter(
+    ({ plan, restLots }) =>
+      restLots > 0 && plan.agent === order.agent && plan.market === order.market && !isPartOf(plan.part, order),
+  );
+  return leavesOf(others);
 }
 
 /** The lots that an exit's take-profit is for. What a partial one leaves must be enough for the stop to sell. */

@@ -1,4 +1,4 @@
-import type { Nanos } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import type { TimerHandle } from "../../kernel/actor.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
@@ -24,6 +24,12 @@ export interface ExecutionHost {
   book(fill: VenueFill, order: OrderRecord | undefined): FillOutcome;
   /** Whether `book` journals the fills of a market itself, ahead of what follows from them. */
   writesFills?(market: number): boolean;
+  /** Whether a market's venue may carry out an order long after it has said that it has no such order. */
+  takesLateOrders?(market: number): boolean;
+  /** Whether an order can do nothing but reduce its agent's position. */
+  onlyCloses?(order: OrderRecord): boolean;
+  /** So many lots of an order will never fill, although the order has yet to end. */
+  release?(order: OrderRecord, lots: Lots): void;
   /** An order has left for its venue. */
   onSent(order: OrderRecord): void;
   /** The venue has acknowledged the order. */

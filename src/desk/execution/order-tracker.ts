@@ -157,7 +157,7 @@ export class OrderTracker {
     order.closedNs = host.nowNs;
     this.#timers.stop(order);
     orders.close(order);
-    host.write({ kind: "orderClosed", order: order.plan.number, status });
+    host.write({ kind: "orderClosed", order: order.plan.number, status, ...(order.isGivenUp && { isGivenUp: true }) });
     host.onFinal(order);
     if (status !== "filled") this.dropCarried(order);
     // The entry has ended with its stop, or had filled before.

@@ -1,4 +1,6 @@
+import type { Lots } from "../../core/units.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
+import { mayRest } from "../model/right-of-way.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { VenueHealth } from "../model/venue-health.ts";
 import type { VenueOrderEvent, VenueRefusal } from "../model/venue-port.ts";
@@ -157,6 +159,7 @@ export class VenueAnswers {
     // An older query was answered of an older state.
     if (order.status !== "unknown" || query !== order.query) return;
     if (order.earlierLots + filledLots > order.filledLots) {
+      if (status === "done" && answer.lacksFills === true) this.#freeRest(order, order.earlierLots + filledLots);
       // The fills themselves come with the account: without them there is no price to book. Then it is asked again.
       host.alarm({ kind: "fillsMissing", order: order.plan.number });
       requestAccount(tracker.venueOf(order));
@@ -190,7 +193,20 @@ export class VenueAnswers {
     // An earlier epoch's order may never have been sent, which is not the venue's fault.
     const isLost = !order.isAcknowledged;
     if (isLost && health[venue].onFailure(host.nowNs, policy)) host.alarm({ kind: "venueExcluded", venue });
-    tracker.close(order, order.filledLots > 0 ? "canceled" : "rejected");
+    order.isGivenUp = order.plan.stop === undefined && host.takesLateOrders?.(order.plan.market) === true;
+    // Without a reason, the order is sent again.
+    const reason = order.isGivenUp && host.onlyCloses?.(order) !== true ? "unknownFate" : undefined;
+    tracker.close(order, order.filledLots > 0 && reason === undefined ? "canceled" : "rejected", reason);
+  }
+
+  /** Cuts an exit that has ended to what it has filled, so that the rest of its position need not wait for its fills. */
+  #freeRest(order: OrderRecord, endedLots: Lots): void {
+    const { plan } = order;
+    if (!plan.reduceOnly || mayRest(plan) || plan.stop !== undefined) return;
+    if (endedLots >= plan.qtyLots) return;
+    order.plan = { ...plan, qtyLots: endedLots };
+    order.restLots = plan.qtyLots - endedLots;
+    this.#options.host.release?.(order, order.restLots);
   }
 }
 

@@ -146,6 +146,13 @@ const table = {
     end: "The desk asks until the venue answers",
     denials: [],
   },
+  mayArriveLate: {
+    cause: "An entry was given up that the broker may still carry out, so no other one is sent on its side",
+    scope: "order",
+    waitsFor: "recovery",
+    end: "It ends after five minutes, or when the order fills",
+    denials: ["unknownFate"],
+  },
   suspended: {
     cause: "The exchange has suspended or delisted the market",
     scope: "market",

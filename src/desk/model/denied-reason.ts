@@ -55,6 +55,7 @@ const table = {
     40,
     "It closes more of a pair than the hedge's book takes now within `slippage`. The rest follows in steps.",
   ],
+  unknownFate: [41, "A broker may still carry out an entry on this side that it has never confirmed."],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

@@ -13,6 +13,8 @@ export interface MarketRules {
   readonly kind: "spot" | "contract";
   /** The venue does not keep a contract's closing orders within the position, so two for the same lots can both fill. */
   readonly lacksReduceOnly?: boolean | undefined;
+  /** Nothing keeps an order from taking effect long after it was sent, so "no such order" is never a proof. */
+  readonly takesLateOrders?: boolean | undefined;
   /** Its feed has quotes alone. */
   readonly lacksTrades?: boolean | undefined;
   /** Whether a stop can rest there, and whether it can share its coins with a target. */

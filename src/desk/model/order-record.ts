@@ -76,6 +76,10 @@ export interface OrderRecord {
   isDisplaced: boolean;
   /** Whether a kill that ends entries has met it. No successor may take its place, even if the kill is released meanwhile. */
   isKilled: boolean;
+  /** Whether it has ended only because its venue did not know it, although it may still arrive there. */
+  isGivenUp: boolean;
+  /** What an exit has left unfilled, if its venue has ended it and it stays only until its fills are listed. Otherwise 0. */
+  restLots: Lots;
   /** Consecutive status queries. */
   queries: number;
   /** The last question, of which alone the answer counts: its number, 0 until it has left, and when it did. */
@@ -139,6 +143,8 @@ export function newOrder(plan: OrderPlan): OrderRecord {
     isUnwanted: false,
     isDisplaced: false,
     isKilled: false,
+    isGivenUp: false,
+    restLots: 0,
     queries: 0,
     query: 0,
     queriedNs: -Infinity,

@@ -164,6 +164,8 @@ export type VenueOrderEvent =
       readonly clientOrderId: string;
       readonly status: "working" | "done" | "notFound";
       readonly filledLots: Lots;
+      /** Set if the venue has failed to list the order's fills. */
+      readonly lacksFills?: true;
       readonly revision?: number;
       readonly terms?: FoundTerms;
     };

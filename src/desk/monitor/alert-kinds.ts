@@ -9,7 +9,11 @@ type Row = readonly [severity: Severity, meaning: string];
 const table = {
   orderUnknown: [
     "critical",
-    "The exchange does not say what became of an order, although the desk keeps asking. The order may have filled, so the desk does not send it again.",
+    "The exchange does not say what became of an order, although the desk keeps asking. The order may have filled, so the desk sends nothing in its place meanwhile.",
+  ],
+  orderCameLate: [
+    "critical",
+    "A broker has carried out an order after the desk had given it up, so the position may not be what the strategy wants.",
   ],
   fillsMissing: [
     "warning",

@@ -14,6 +14,7 @@ import type { Portfolio } from "../portfolio/portfolio.ts";
 import { hasBothSides } from "../portfolio/past-holdings.ts";
 import { PositionHistory } from "../portfolio/position-history.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
+import { GivenUpOrders } from "./given-up-orders.ts";
 
 /** An exchange may stamp a rate this much later than the payment that it belongs to. */
 const STAMP_ERROR_NS = 2 * NS_PER_SECOND;
@@ -47,6 +48,7 @@ export interface PositionChange {
 export class Bookkeeping {
   readonly positionListeners = new Listeners<(change: PositionChange) => void>();
   readonly history: PositionHistory;
+  readonly givenUp: GivenUpOrders;
   readonly #options: BookkeepingOptions;
   /** Finished orders whose fills may still be reported, oldest first. */
   readonly #done: OrderRecord[] = [];
@@ -54,6 +56,7 @@ export class Bookkeeping {
   constructor(options: BookkeepingOptions) {
     this.#options = options;
     this.history = new PositionHistory(options.portfolio);
+    this.givenUp = new GivenUpOrders(options.risk.desk);
   }
 
   /** Orders that are done and not forgotten, in the order of their ends. */
@@ -173,7 +176,7 @@ export class Bookkeeping {
   /** An order has reached its final state. */
   close(order: OrderRecord): void {
     this.#options.risk.onDone(order.plan.number);
-    this.#done.push(order);
+    (order.isGivenUp ? this.givenUp.all : this.#done).push(order);
   }
 
   /** Whether an order was done before that time and is still remembered. */
@@ -184,7 +187,8 @@ export class Bookkeeping {
   forgetClosedBefore(timeNs: Nanos): void {
     const { orders, portfolio } = this.#options;
     const kept = this.#done.findIndex(({ closedNs }) => closedNs >= timeNs);
-    for (const order of this.#done.splice(0, kept < 0 ? this.#done.length : kept)) {
+    const done = this.#done.splice(0, kept < 0 ? this.#done.length : kept);
+    for (const order of [...done, ...this.givenUp.dropOld(timeNs)]) {
       for (const id of orders.forget(order)) portfolio.forget(order.plan.market, id);
     }
   }

@@ -146,7 +146,7 @@ export class PathMemory implements DurableStage {
     // Fills that no account has shown since then are among what the portfolio remembers.
     yield* rememberPortfolio(portfolio);
     yield* books.history.remembered(accounts.map(({ settledNs }) => settledNs));
-    for (const order of books.done) yield keptOf(order);
+    for (const order of [...books.givenUp.all, ...books.done]) yield keptOf(order);
     for (const order of execution.orders.unfinished) yield keptOf(order);
     yield risk.state;
     yield { kind: "intentsKept", lastIntents: [...risk.desk.lastIntents] };
@@ -194,7 +194,7 @@ export class PathMemory implements DurableStage {
       endReplace(order, entry.outcome);
       risk.reservations.settle(entry.order, entry.outcome);
     } else {
-      Object.assign(order, { status: entry.status, closedNs: atNs });
+      Object.assign(order, { status: entry.status, closedNs: atNs, isGivenUp: entry.isGivenUp === true });
       orders.close(order);
       books.close(order);
     }
@@ -221,15 +221,15 @@ export class PathMemory implements DurableStage {
       if (replacement !== undefined) this.#followReplace(order, replacement);
       return;
     }
-    Object.assign(order, { status: closed.status, closedNs: closed.atNs });
+    Object.assign(order, { status: closed.status, closedNs: closed.atNs, isGivenUp: closed.isGivenUp === true });
     execution.orders.close(order);
     books.close(order);
   }
 }
 
 function keptOf(order: OrderRecord): DeskEntry {
-  const { plan, attempt, filledLots, isUnwanted, status, closedNs } = order;
-  const closed = isFinal(status) ? { status, atNs: closedNs } : undefined;
+  const { plan, attempt, filledLots, isUnwanted, status, closedNs, isGivenUp } = order;
+  const closed = isFinal(status) ? { status, atNs: closedNs, ...(isGivenUp && { isGivenUp }) } : undefined;
   const revision = order.revision === 0 ? undefined : order.revision;
   const replacement = closed === undefined ? replacementOf(order) : undefined;
   const earlierLots = order.earlierLots === 0 ? undefined : order.earlierLots;

@@ -95,6 +95,7 @@ export class ExchangeLine {
       ...options,
       filters: facts.instruments,
       isShared: spec.isShared,
+      takesLateOrders: connector.refusesLateOrders !== true,
       log: (text) => this.#log(text),
     });
     const tell = (message: LineMessage): void => {

@@ -242,7 +242,7 @@ export class ExchangeOrders {
 
   async #answer(asked: OrderQuery, listed: ExchangeOrder | undefined): Promise<void> {
     const { market, clientOrderId, query, mayChange } = asked;
-    const { connector, terms, books, fills, tell } = this.#parts;
+    const { connector, terms, books, fills, tell, report } = this.#parts;
     // The order's own answer is still to come, and otherwise the desk asks again.
     if (this.#inFlight.has(clientOrderId) && !this.#orderIds.has(clientOrderId)) return;
     // An order of the previous epoch left before this line began.
@@ -261,7 +261,14 @@ export class ExchangeOrders {
     const { filledLots } = terms.orderOf(order);
     if (filledLots > 0) await this.#afterAccount();
     // After a long outage, the fills are older than those that the desk asks for.
-    const fetchedLots = filledLots > 0 ? await fills.fetch(named) : 0;
+    const fetching = filledLots > 0 ? fills.fetch(named) : Promise.resolve(0);
+    const fetchedLots = await fetching.catch((error: unknown) => report("an order's fills cannot be read", error));
+    const status = order.status === "open" ? "working" : "done";
+    if (fetchedLots === undefined) {
+      // If the desk has the fills, the order's end must wait for its reason.
+      if ((books.orderOf(clientOrderId)?.filledLots ?? 0) >= filledLots) return;
+      return tell({ kind: "status", query, clientOrderId, status, filledLots, lacksFills: true });
+    }
     // A status has no reason, and the desk needs one to send a remainder again.
     if (
       this.#immediate.has(clientOrderId) &&
@@ -274,7 +281,6 @@ export class ExchangeOrders {
     const repeated =
       order.status === "filled" && fetchedLots >= filledLots ? this.#queries.get(clientOrderId) : undefined;
     if (repeated !== undefined) this.#queries.delete(clientOrderId);
-    const status = order.status === "open" ? "working" : "done";
     const found = this.#moves.termsOf(order, mayChange);
     const answer = { query: repeated?.query ?? query, clientOrderId, status, filledLots } as const;
     tell({ kind: "status", ...answer, ...(found && { terms: found }) });

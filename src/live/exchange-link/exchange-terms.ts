@@ -39,6 +39,8 @@ export interface ExchangeTermsOptions {
   readonly originMs: number;
   readonly filters: readonly InstrumentFilters[];
   readonly isShared?: boolean | undefined;
+  /** See `MarketRules`. */
+  readonly takesLateOrders?: boolean | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -100,7 +102,9 @@ export class ExchangeTerms {
   get rules(): MarketRules[] {
     return [...this.markets].flatMap(([symbol, { number }]) => {
       const filters = this.#filters.get(symbol);
-      return filters === undefined ? [] : [rulesOf(this.options.listing, number, filters)];
+      const { listing, takesLateOrders = false } = this.options;
+      if (filters === undefined) return [];
+      return [{ ...rulesOf(listing, number, filters), ...(takesLateOrders && { takesLateOrders }) }];
     });
   }
 

@@ -42,7 +42,7 @@ type FillsWanted = Parameters<Connector["fills"]>[1];
 
 /** An account at a user's broker. Its events are made of polls, and any failure of the file ends the session. */
 export class BrokerConnector implements Connector {
-  readonly arrivalMs = 15_000;
+  readonly arrivalMs: number;
   readonly #file: BrokerFile;
   readonly #listing: BrokerListing;
   readonly #reports: BrokerReports;
@@ -60,8 +60,11 @@ export class BrokerConnector implements Connector {
   /** The first read that has found an impossible fill. No session begins until it passes. */
   #doubted: { readonly symbol: string; readonly of: FillsWanted } | undefined;
   #hasToldDoubt = false;
+  /** The client id of the last order whose fills were missed. */
+  #toldUnlisted: string | undefined;
 
   constructor(file: BrokerFile, listing: BrokerListing, maySend: MaySend) {
+    this.arrivalMs = file.arrivalMs;
     this.#file = file;
     this.#listing = listing;
     this.#reports = new BrokerReports(file, listing);
@@ -205,6 +208,7 @@ export class BrokerConnector implements Connector {
       return await this.#watched(read);
     } catch (error) {
       if (error instanceof ImpossibleTrade) this.#doubted ??= { symbol, of };
+      else this.#tellUnlisted(symbol, error);
       throw error;
     }
   }
@@ -253,8 +257,11 @@ export class BrokerConnector implements Connector {
     do {
       await sleep(IMMEDIATE_MS, undefined, { signal }).catch(() => undefined);
       try {
-        const { status = "open" } = (await this.cancel({ symbol, clientOrderId })) ?? {};
-        if (status !== "open") return;
+        const order = await this.cancel({ symbol, clientOrderId });
+        if (order === undefined || order.status === "open") continue;
+        // No poll runs without a session, and the rest of an exit waits for this news.
+        if (this.#session === undefined) this.#listener?.onOrder(order);
+        return;
       } catch (error) {
         const isRefused = error instanceof ConnectorError && error.outcome === "refused";
         if (isRefused && performance.now() > arrivedMs) return;
@@ -316,6 +323,15 @@ export class BrokerConnector implements Connector {
       this.#lose(error);
       throw error;
     }
+  }
+
+  /** The books know nothing of a trade until its fill is listed, so a purchase has no stop meanwhile. */
+  #tellUnlisted(symbol: string, error: unknown): void {
+    const order = this.#reports.withUnlistedFills(symbol);
+    if (order === undefined || this.#toldUnlisted === order.clientOrderId) return;
+    this.#toldUnlisted = order.clientOrderId;
+    const what = `an order to ${order.side} ${symbol} has filled ${order.filledQty}, which cannot be booked yet`;
+    this.#listener?.onDoubt?.(printable(`${what}: ${errorMessage(error)}`));
   }
 
   #lose(error: unknown): void {

@@ -26,9 +26,10 @@ const SLOW_CLOCK_MS = 1_000;
 /** A kill synchronizes before each of its requests. */
 const CLOCK_PAUSE_MS = 10_000;
 const POLL_MS = { usual: 1_000, min: 50, max: 10_000 };
+const ARRIVAL_MS = { usual: 15_000, min: 15_000, max: 600_000 };
 const REQUIRED = ["instrument", "quote", "account", "submit", "cancel", "order", "openOrders", "fills"] as const;
 const OPTIONAL = ["candles", "time"] as const;
-const MEMBERS: readonly string[] = [...REQUIRED, ...OPTIONAL, "timeInForce", "pollMs"];
+const MEMBERS: readonly string[] = [...REQUIRED, ...OPTIONAL, "timeInForce", "pollMs", "arrivalMs"];
 const TIMES_IN_FORCE: readonly BrokerTimeInForce[] = ["GTC", "IOC", "FOK", "postOnly"];
 const FOUND_CHARS_MAX = 120;
 
@@ -78,6 +79,10 @@ export class BrokerFile {
 
   get pollMs(): number {
     return this.#broker.pollMs ?? POLL_MS.usual;
+  }
+
+  get arrivalMs(): number {
+    return this.#broker.arrivalMs ?? ARRIVAL_MS.usual;
   }
 
   has(method: (typeof OPTIONAL)[number]): boolean {
@@ -208,11 +213,13 @@ function checkedBroker(made: unknown, name: string): Partial<Broker> {
   if (Object.getPrototypeOf(made) === Object.prototype)
     for (const key of Object.keys(broker).filter((each) => !MEMBERS.includes(each)))
       report(key, `no desk would use it${didYouMean(key, lacked) || ": move it out of the returned object"}`);
-  const { timeInForce = [], pollMs = POLL_MS.usual } = made as Partial<Broker>;
+  const { timeInForce = [] } = made as Partial<Broker>;
   if (!Array.isArray(timeInForce) || timeInForce.some((each) => !TIMES_IN_FORCE.includes(each as BrokerTimeInForce)))
     report("timeInForce", `expected a list of some of ${TIMES_IN_FORCE.join(", ")}`);
-  if (typeof pollMs !== "number" || !(pollMs >= POLL_MS.min && pollMs <= POLL_MS.max))
-    report("pollMs", `expected a number from ${POLL_MS.min} to ${POLL_MS.max}`);
+  for (const [field, { usual, min, max }] of Object.entries({ pollMs: POLL_MS, arrivalMs: ARRIVAL_MS })) {
+    const ms = broker[field] ?? usual;
+    if (typeof ms !== "number" || !(ms >= min && ms <= max)) report(field, `expected a number from ${min} to ${max}`);
+  }
   if (problems.length === 0) return made;
   throw new UserError(`${name} is not a whole broker; docs/live/own-broker.md lists the methods`, { problems });
 }

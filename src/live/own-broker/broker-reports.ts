@@ -95,6 +95,15 @@ export class BrokerReports {
       throw this.#impossible(`order ${clientOrderId} has filled ${filledQty}, but fills() lists ${qtyOf(fills)} of it`);
   }
 
+  /** The latest order of this process that shows more than the fills that have been read. */
+  withUnlistedFills(symbol: string): ExchangeOrder | undefined {
+    return [...this.#orders.values()].findLast((order) => {
+      if (order.symbol !== symbol || !this.sent.has(order.clientOrderId)) return false;
+      const listed = [...(this.#passed.get(order.clientOrderId)?.values() ?? [])];
+      return finest(qtyOf(listed)) < finest(order.filledQty);
+    });
+  }
+
   #isOwn(clientOrderId: string): boolean {
     return this.sent.has(clientOrderId) || this.isOurs(clientOrderId);
   }

@@ -42,6 +42,8 @@ export interface Broker {
   readonly timeInForce?: readonly BrokerTimeInForce[];
   /** The pause between two reads of a quote, and of the account while an order is open. 1000 if left out. */
   readonly pollMs?: number;
+  /** How long the desk keeps asking for an order that `order` does not find, before it gives that up. 15000 if left out. */
+  readonly arrivalMs?: number;
 }
 
 export interface BrokerSettings {

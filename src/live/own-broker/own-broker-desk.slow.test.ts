@@ -69,6 +69,29 @@ test.concurrent("while the file throws it is named and nothing is opened, and th
   await expectAgreed(rig, [5]);
 });
 
+test.concurrent.for(["stop", "close"])(
+  "without the list of fills, the rest of a %s is sent, and no more",
+  async (exit) => {
+    const { broker, rig } = await started();
+    const working = { ...broker.methods };
+    rig.wanted.push({ ...BUY, exits: { stopTicks: 9_900 } });
+    await expectAgreed(rig, [5]);
+    broker.methods.fills = () => Promise.reject(new Error("503"));
+    // The first sale gets three shares, and the next one the rest.
+    broker.match = () => {
+      const order = broker.orders[broker.orders.length - 1];
+      if (order.status === "open") broker.fill(order, Math.min(3, order.qty), broker.bid);
+    };
+    if (exit === "stop") broker.moveTo(98.5);
+    else rig.wanted.push({ ...BUY, side: "sell" });
+    await eventually(() => expect(broker.balances.ACME).toBe(0));
+    expect(JSON.stringify(summarizeDesk(rig.desk))).toContain("tradeInDoubt");
+    Object.assign(broker.methods, working);
+    await eventually(() => expect(rig.desk.path.execution.orders.unfinished).toEqual([]));
+    expect([broker.orders.map(({ qty }) => qty), rig.desk.path.risk.desk.exposure.held(1, 0)]).toEqual([[5, 5, 2], 0]);
+  },
+);
+
 test.concurrent("an impossible fill is not booked and stops entries, also after a restart, until the file is mended", async () => {
   const { broker, rig, blocks } = await started();
   const working = { ...broker.methods };

@@ -51,6 +51,7 @@ type Charged = Pick<ExchangeFill, "price" | "qty" | "isMaker">;
 /** An account on paper, with a real exchange's market, rules and fees. It needs no key, and sends the exchange no order. */
 export class PaperConnector implements Connector {
   readonly arrivalMs = 100;
+  readonly refusesLateOrders = true;
   readonly #exchange: PaperExchange;
   readonly #terms: PaperTerms;
   readonly #typed: ExchangeSpec["instruments"];

@@ -74,6 +74,7 @@ export interface BinanceDialect {
 export abstract class BinanceConnector {
   /** The request's window, and then the time for which Binance waits for its matching engine. */
   readonly arrivalMs = RECV_WINDOW_MS + 10_000;
+  readonly refusesLateOrders = true;
   protected abstract readonly dialect: BinanceDialect;
   protected abstract readonly stops: BinanceStops;
   protected readonly options: BinanceConnectorOptions;

@@ -69,6 +69,7 @@ function refuseOldBooks(client: Client, updateIds: Map<unknown, number>): void {
 
 export class BinanceAccount extends Account {
   override readonly arrivalMs = RECV_WINDOW_MS + 10_000;
+  override readonly refusesLateOrders = true;
 
   override async key(): Promise<KeyFacts> {
     if (this.venue.options.spec.testnet === true) return super.key();

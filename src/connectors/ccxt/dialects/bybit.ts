@@ -118,6 +118,7 @@ export const BYBIT: Dialect = {
 /** Reads Bybit's own rows: ccxt finds only recent orders, and gives funding the wrong sign. */
 export class BybitAccount extends BybitOrders {
   override readonly arrivalMs = RECV_WINDOW_MS + 10_000;
+  override readonly refusesLateOrders = true;
 
   override async key(): Promise<KeyFacts> {
     const { result } = await this.ask(

@@ -99,6 +99,7 @@ function checksumOf({ asks, bids }: Pick<OrderBook, "asks" | "bids">, { info }: 
 /** Reads Kraken's own stream, of which ccxt drops client order ids and filled quantities. */
 export class KrakenAccount extends Account {
   override readonly arrivalMs = DEADLINE_MS + 10_000;
+  override readonly refusesLateOrders = true;
   /** Reads are scarce, and after a restart Kraken still counts those of the last process. A filled order never changes. */
   readonly #filled = new Map<string, OrderRow>();
   #lastHistory: Promise<readonly Trade[]> = Promise.resolve([]);

@@ -96,6 +96,7 @@ export const OKX: Dialect = {
 /** Reads OKX's own rows: ccxt gives streamed fees the wrong sign, and counts unrealized profit into balances. */
 export class OkxAccount extends OkxOrders {
   override readonly arrivalMs = EXPIRY_MS + 10_000;
+  override readonly refusesLateOrders = true;
 
   override async key(): Promise<KeyFacts> {
     const [{ uid, perm, acctLv, posMode, enableSpotBorrow }] = await this.rows(

@@ -15,7 +15,7 @@ export type ExecutionEntry =
   | { readonly kind: "replaceWanted"; readonly order: number; readonly replacement: PlannedReplace }
   | { readonly kind: "replaceEnded"; readonly order: number; readonly outcome: ReplaceOutcome }
   | { readonly kind: "fillBooked"; readonly order: number; readonly fill: VenueFill }
-  | { readonly kind: "orderClosed"; readonly order: number; readonly status: OrderStatus }
+  | { readonly kind: "orderClosed"; readonly order: number; readonly status: OrderStatus; readonly isGivenUp?: true }
   /** Orders finished before this time are discarded: their fills will not be reported again. */
   | { readonly kind: "ordersForgotten"; readonly closedBeforeNs: Nanos }
   | {
@@ -29,5 +29,5 @@ export type ExecutionEntry =
       readonly revision?: number | undefined;
       readonly replacement?: PlannedReplace | undefined;
       /** How and when it ended; undefined where it may be working. */
-      readonly closed: { readonly status: OrderStatus; readonly atNs: Nanos } | undefined;
+      readonly closed: { readonly status: OrderStatus; readonly atNs: Nanos; readonly isGivenUp?: true } | undefined;
     };
