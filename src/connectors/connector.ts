@@ -226,6 +226,8 @@ export interface AccountFacts {
   readonly withdrawalRights: readonly string[];
   /** What cannot be checked or done there, for the operator. */
   readonly caveats?: readonly string[];
+  /** Why the account or its key may not trade some of the spec's symbols, as far as the exchange shows that. */
+  readonly forbidden?: readonly string[] | undefined;
   /** Why no desk could place an order with it. */
   readonly whyUnfit?: string;
   /** Those of the spec's instruments that the exchange lists. */

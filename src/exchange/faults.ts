@@ -57,6 +57,7 @@ const INCIDENT_USAGE: Readonly<Record<Incident, string>> = {
   band: "symbol=NAME percent=N [on=spot|usdm]",
   suspension: "symbol=NAME [for=DURATION] [on=spot|usdm]",
   delisting: "symbol=NAME",
+  permission: "symbol=NAME group=NAME",
   stops: "symbol=NAME [countdown=cancels|spares] [need=position|nothing] [on=usdm]",
   reopening: "symbol=NAME [on=spot|usdm]",
 };

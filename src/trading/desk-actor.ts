@@ -112,6 +112,10 @@ export class DeskActor implements Actor {
       desk.path.execution.health[venue].keyRefusal = event.refusal;
       return;
     }
+    if (event.kind === "entriesBarred") {
+      desk.path.execution.health[venue].objection = event.detail;
+      return;
+    }
     if (event.kind === "tradeInDoubt") {
       const subject = desk.options.listing.venues[venue];
       // What the house holds has no stop.

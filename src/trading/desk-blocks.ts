@@ -75,10 +75,11 @@ function* limitBlocks({ path, options }: Desk, nowNs: Nanos): Iterable<Block> {
   }
 }
 
-/** What an exchange has shown to be wrong with the desk's key or its folder. */
+/** What an exchange has shown to be wrong with the desk's key, its account or its folder. */
 export function* accessBlocks({ path: { portfolio, execution, accounts } }: Desk): Iterable<Block> {
   for (const [venue, subject] of portfolio.listing.venues.entries()) {
-    const { keyRefusal } = execution.health[venue];
+    const { keyRefusal, objection } = execution.health[venue];
+    if (objection !== undefined) yield blockOf("entriesBarred", WHOLE_DESK, { detail: `${subject}: ${objection}` });
     if (keyRefusal !== undefined) yield blockOf("keyRefused", subject, { detail: keyRefusal.words });
     const detail = accounts.unknownPast.waitingText(venue);
     if (detail !== undefined) yield blockOf("unknownPast", subject, { detail, args: [] });

@@ -17,6 +17,7 @@ import type { FeedModeName } from "../model/market-data.ts";
 export type LineNote =
   | Omit<SessionEntry, "venue">
   | { readonly kind: "tradeInDoubt"; readonly detail: string }
+  | { readonly kind: "entriesBarred"; readonly detail: string }
   | { readonly kind: "namesakesFound"; readonly orders: readonly NamesakeOrder[] }
   /** Those of `LostOrders.soughtAt` that the exchange has. */
   | { readonly kind: "lostOrdersFound"; readonly orders: readonly VenueOrder[] }

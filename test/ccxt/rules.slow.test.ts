@@ -63,7 +63,7 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     expect((await place.run(...download, `${exchange}q`)).stderr).toContain(`did you mean ${exchange}?`);
   });
 
-  test("starts without fee rates, follows a new grid and a halt, and refuses a key that only reads", async () => {
+  test("starts without fee rates, follows a new grid and a halt, and names a key that only reads", async () => {
     const venue = await startVenue(exchange);
     await (await connect(venue.spec)).describe();
     const connector = await connect(venue.spec);
@@ -76,7 +76,7 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     venue.isHalted = true;
     expect((await connector.filters!())[0].haltedAs).toMatch(/suspend|Closed|cancel_only/);
     venue.mayTrade = false;
-    await expect(connector.describe()).rejects.toThrow("the key cannot trade");
+    expect((await connector.describe()).forbidden).toEqual([expect.stringContaining("the key cannot trade")]);
   });
 
   test("lists transfers as movements, and not its own trades", async () => {
@@ -90,6 +90,23 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     venue.fill(venue.place({ ...ORDER, clientId: "" }), "0.1", "0.01");
     expect(await (await connect(venue.spec)).movements!(timeMs)).toEqual(venue.transfers.slice(1));
   });
+});
+
+test.each([
+  ["okx", "GET /api/v5/account/instruments", (instId: string) => ({ code: "0", data: [{ instId }] }), "BTC-USDT"],
+  [
+    "bybit",
+    "GET /v5/account/instruments-info",
+    (id: string) => ({ retCode: 0, result: { list: [{ symbol: id }] } }),
+    symbol,
+  ],
+] as const)("%s names a symbol that is not offered to the account", async (exchange, route, offering, id) => {
+  const venue = await startVenue(exchange);
+  const connector = await connect(venue.spec);
+  venue.answers.set(route, offering(id));
+  expect((await connector.describe()).forbidden).toEqual([]);
+  venue.answers.set(route, offering("ANOTHER"));
+  expect((await connector.describe()).forbidden).toEqual([expect.stringContaining(`${id} is not among`)]);
 });
 
 test.each(["okx-perp", "bybit-perp"] as const)(

@@ -83,6 +83,8 @@ export class Account {
   otherIncome?(markets: readonly MarketInterface[], sinceMs: number): Promise<FundingPayment[]>;
   /** See `Connector.liquidationCharges`. Its symbols are the exchange's ids. */
   liquidationCharges?(sinceMs: number): Promise<LiquidationCharge[]>;
+  /** See `AccountFacts.forbidden`. */
+  forbiddenAmong?(markets: readonly MarketInterface[]): Promise<string[]>;
   band?(market: MarketInterface): Promise<PriceBand | undefined>;
   /** See `Connector.movements`. May return older ones too. */
   movements?(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]>;

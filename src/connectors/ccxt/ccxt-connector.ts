@@ -94,7 +94,14 @@ export class CcxtConnector implements Connector {
     const caveats = [...(key.caveats ?? [])];
     if (this.#account.placeStop === undefined)
       caveats.push("no stop rests there, so only a running desk protects a position");
-    return { ...key, caveats, instruments: await this.#filters() };
+    const forbidden = [...(key.forbidden ?? []), ...(await this.#forbiddenMarkets())];
+    return { ...key, caveats, forbidden, instruments: await this.#filters() };
+  }
+
+  /** Some kinds of account may not ask, which proves nothing about their markets. */
+  #forbiddenMarkets(): Promise<readonly string[]> {
+    const markets = this.#symbols.map((symbol) => this.#market(symbol)).filter(({ active }) => active !== false);
+    return this.#run("read", async () => (await this.#account.forbiddenAmong?.(markets)) ?? []).catch(() => []);
   }
 
   async filters(): Promise<readonly InstrumentFilters[]> {

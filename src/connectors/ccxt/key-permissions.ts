@@ -62,8 +62,9 @@ export const WITHDRAWAL_RIGHTS: Readonly<Partial<Record<string, (ask: Ask, apiKe
   },
 };
 
-export function cannotTrade(permission: string): UserError {
-  return new UserError(`the key cannot trade: it lacks the permission ${permission}`);
+/** See `AccountFacts.forbidden`. @param lacking the permission that a key needs and lacks, if any */
+export function cannotTrade(lacking: string | undefined): string[] {
+  return lacking === undefined ? [] : [`the key cannot trade: it lacks the permission ${lacking}`];
 }
 
 export function checkCredentials({ id, requiredCredentials }: Client, { passphrase = "" }: ExchangeKeys): void {

@@ -65,6 +65,13 @@ const table = {
     command: "reconcile --accept",
     denials: ["reconciling"],
   },
+  entriesBarred: {
+    cause: "The start has found a reason to open no positions. Stops and exits go on",
+    scope: "desk",
+    waitsFor: "person",
+    end: "It ends with the first start at which the cause is gone",
+    denials: ["reducingOnly"],
+  },
   accountDiffers: {
     cause: "The account differs from the desk's books, and nothing explains it",
     scope: "venue",

@@ -21,6 +21,12 @@ export interface KeyRefusal {
   readonly words: string;
 }
 
+/** Whether the desk's start has found a reason, at any of its venues, to open no positions. */
+export function areEntriesBarred(venues: readonly VenueHealth[]): boolean {
+  for (const { objection } of venues) if (objection !== undefined) return true;
+  return false;
+}
+
 /** Whether a venue is on the route of new orders: its session is up, it answers, and has not failed too often in a row. */
 export class VenueHealth {
   isUp = true;
@@ -39,6 +45,8 @@ export class VenueHealth {
   fault: string | undefined = undefined;
   /** Whether it has orders under the desk's name that the journal lacks, and that nobody has accepted. */
   hasUnknownPast = false;
+  /** What this start has found there that lets the whole desk only reduce its positions. The journal does not keep it. */
+  objection: string | undefined = undefined;
   /** The exchange's words for the last refusal among its failures in a row. */
   lastWords: string | undefined = undefined;
   #failures = 0;

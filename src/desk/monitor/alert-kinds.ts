@@ -83,6 +83,10 @@ const table = {
     "critical",
     "The exchange has orders under this desk's name, of which the desk has no record. It may not know all its positions, so it opens none there.",
   ],
+  entriesBarred: [
+    "critical",
+    "The account may not trade a symbol, or another desk trades the same contract. The desk only reduces its positions.",
+  ],
   keyRefused: ["critical", "The exchange refuses the API key, so the desk can neither open nor close positions."],
   venueSilent: [
     "critical",

@@ -142,6 +142,8 @@ export class HealthWatch {
       const isOver = (): boolean => health.keyRefusal === undefined;
       this.#raise({ name: "keyRefused", subject, detail: health.keyRefusal.words, isOver });
     }
+    if (health.objection !== undefined)
+      this.#raise({ name: "entriesBarred", subject, detail: health.objection, isOver: () => false });
     const detail = this.#path.accounts.unknownPast.waitingText(venue);
     if (detail !== undefined)
       this.#raise({ name: "unknownPast", subject, detail, isOver: () => !health.hasUnknownPast, settleNs: 0 });

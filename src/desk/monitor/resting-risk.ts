@@ -8,6 +8,7 @@ import { openForNs } from "../risk/trading-window.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import { hasLossLimit, isAtLossLimit } from "../risk/loss-limit.ts";
+import { areEntriesBarred } from "../model/venue-health.ts";
 import { isOfHedgeRule } from "../model/order-label.ts";
 
 /**
@@ -89,5 +90,6 @@ export function openingOrders(scope: Scope, { execution, risk }: OrderPath): rea
 }
 
 function isClosedToRisk(scope: Scope, desk: RiskDesk, nowNs: Nanos): boolean {
+  if (areEntriesBarred(desk.health)) return true;
   return scope.limits.isRestricted === 1 || openForNs(scope, desk, nowNs) === 0 || isAtLossLimit(desk, scope);
 }

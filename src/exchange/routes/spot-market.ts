@@ -113,7 +113,7 @@ function exchangeInfo(call: PublicCall): object {
     isMarginTradingAllowed: false,
     filters: spotFilters(market),
     permissions: [],
-    permissionSets: call.params.flag("showPermissionSets") === false ? [] : [["SPOT"]],
+    permissionSets: call.params.flag("showPermissionSets") === false ? [] : [[market.permission]],
     defaultSelfTradePreventionMode: "EXPIRE_MAKER",
     allowedSelfTradePreventionModes: PREVENTION_MODES,
   }));

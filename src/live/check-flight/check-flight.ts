@@ -227,7 +227,8 @@ export class CheckFlight {
   }
 
   async #rights(): Promise<string> {
-    const { withdrawalRights, caveats } = await this.#connector.describe();
+    const { withdrawalRights, caveats, forbidden = [] } = await this.#connector.describe();
+    if (forbidden.length > 0) throw new UserError(forbidden.join("; "));
     if (withdrawalRights.length > 0)
       throw new UserError(
         `the key may withdraw or transfer funds (${withdrawalRights.join(", ")}): create one that can only read and trade`,

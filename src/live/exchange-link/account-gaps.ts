@@ -8,7 +8,7 @@ interface Safeguards {
 
 /** What a desk cannot make safe on a live account, for its start to say. */
 export function accountGaps(account: CheckedAccount, { isWatched, deadManSwitch }: Safeguards): string[] {
-  const { spec, connector, facts } = account;
+  const { spec, connector } = account;
   const gaps: string[] = [];
   if (connector.armDeadMan === undefined) {
     // A swap ends at its deadline, and only V3 has orders that rest.
@@ -19,12 +19,6 @@ export function accountGaps(account: CheckedAccount, { isWatched, deadManSwitch 
       `${spec.name}: the dead-man switch stays off, because it would cancel everybody's orders on this account. ` +
         "After a power cut, a resting entry can fill and has no stop until the desk is back. If the account is this " +
         "desk's alone, add --dead-man-switch unlessStops (deadManSwitch in a scenario)",
-    );
-  const contracts = facts.instruments.filter(({ isContract }) => isContract === true).map(({ symbol }) => symbol);
-  if (spec.isShared === true && contracts.length > 0)
-    gaps.push(
-      `${spec.name}: an account has one net position in a contract, which cannot be shared. ` +
-        `Do not trade ${contracts.join(", ")} there by hand or with another desk`,
     );
   return gaps;
 }

@@ -44,6 +44,7 @@ import { claimFolder, hasLostFolder } from "../desk/folder-owner.ts";
 import { viewOf } from "../../runs/code/kept-code.ts";
 import { LineOutlet } from "./line-outlet.ts";
 import { RightToSend } from "./right-to-send.ts";
+import { StartObjections } from "./start-objections.ts";
 import { withLastListings } from "./last-listings.ts";
 
 const LOOK_MS = 200;
@@ -51,6 +52,12 @@ const LOOK_MS = 200;
 const DRIFT_MS_MAX = 20_000;
 const WITHOUT_JOURNAL =
   "without a journal, the house holds its contracts, and coins count as the owner's, which flatten does not sell. The desk has no stop for either";
+
+interface Objections {
+  readonly checks: StartObjections;
+  /** By venue: what the start has found. */
+  readonly found: readonly (string | undefined)[];
+}
 
 /** A desk's accounts at real exchanges, from the checks before its start to its last cancel. */
 export class ExchangeDesk implements DeskVenues {
@@ -61,6 +68,7 @@ export class ExchangeDesk implements DeskVenues {
   readonly services: Services;
   readonly #options: ExchangeDeskOptions;
   readonly #accounts: readonly CheckedAccount[];
+  readonly #objections: Objections;
   readonly #originUnixMs: number;
   readonly market: string;
   readonly #over = new AbortController();
@@ -74,7 +82,9 @@ export class ExchangeDesk implements DeskVenues {
     options: ExchangeDeskOptions,
     accounts: readonly CheckedAccount[],
     { market, originUnixMs }: BoundJournal,
+    objections: Objections,
   ) {
+    this.#objections = objections;
     this.market = market;
     this.#options = options;
     this.#accounts = accounts;
@@ -98,13 +108,17 @@ export class ExchangeDesk implements DeskVenues {
     const maySend = (): boolean => opened === undefined || opened.#right?.maySend() !== false;
     const specs = exchanges.map((spec) => ({ ...spec, maySend }));
     const { accounts, keptMarket } = await openAccounts(specs, { ...options, scenario }, { down, announce });
+    const checks = new StartObjections(options, exchanges);
     try {
+      const found: (string | undefined)[] = [];
+      for (const account of accounts) found.push(account.late === undefined ? await checks.at(account) : undefined);
       folder.create();
       if (takesOver) await clearAccounts(folder, name, exchanges);
       const bound =
         keptMarket === undefined
           ? bindExchangeJournal({ folder, desk: name, accounts, takesOver })
           : keptExchangeJournal(folder, name, keptMarket);
+      checks.bindTo(bound.market);
       if (isPaper && bound.opened !== undefined)
         log(
           `${name} continues its paper account of ${new Date(bound.originUnixMs).toISOString().slice(0, 10)}; paper --fresh begins anew`,
@@ -121,9 +135,13 @@ export class ExchangeDesk implements DeskVenues {
         journaled: bound.opened === undefined ? [] : journaledMarkets(bound.opened),
         log,
       });
-      opened = new ExchangeDesk({ ...options, scenario: withKeptBars(listed, bound.opened, log) }, accounts, bound);
+      opened = new ExchangeDesk({ ...options, scenario: withKeptBars(listed, bound.opened, log) }, accounts, bound, {
+        checks,
+        found,
+      });
       return opened;
     } catch (error) {
+      checks.release();
       for (const { connector } of accounts) await connector.close();
       throw error;
     }
@@ -238,6 +256,8 @@ export class ExchangeDesk implements DeskVenues {
         sessions: standalone.desk.sessions,
         onRefused,
         deadManSwitch: scenario.desks.find((desk) => desk.name === name)?.deadManSwitch,
+        objection: this.#objections.found[venue],
+        objectionOnJoining: (facts) => this.#objections.checks.at({ ...this.#accounts[venue], facts }),
         onJoined: (facts) => {
           log(`${standalone.venues[venue].name} has answered, and joins the desk`);
           for (const text of accountNotes({ ...this.#accounts[venue], facts }, this.#options)) log(text);
@@ -268,6 +288,7 @@ export class ExchangeDesk implements DeskVenues {
 
   async close(): Promise<void> {
     clearInterval(this.#looks);
+    this.#objections.checks.release();
     await Promise.all(this.#lines.map((line) => line.release()));
     for (const { connector } of this.#accounts) await connector.close();
   }

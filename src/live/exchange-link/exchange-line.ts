@@ -57,6 +57,10 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   /** Ends the desk, whose first FIX Logon has failed for good. */
   readonly onRefused: (reason: string) => void;
   readonly deadManSwitch?: DeadManPolicy | undefined;
+  /** Why the desk must open no positions, if its start has found a reason at this exchange. */
+  readonly objection?: string | undefined;
+  /** Looks for such a reason at an exchange that was silent at the start. */
+  readonly objectionOnJoining?: (facts: AccountFacts) => Promise<string | undefined>;
   /** Called when an exchange that was silent at the start has passed the checks of a start. */
   readonly onJoined?: (facts: AccountFacts) => void;
   /** Called with all filters when a tick or lot has changed. */
@@ -138,6 +142,7 @@ export class ExchangeLine {
     const rates = fundingRates && { fundingRates, candles, stepMs: fundingStepMs(spec) };
     this.#snapshots = new AccountSnapshots(this.#parts, this.#fills, hasNamesakes ? namesakes : "off", rates);
     if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
+    if (options.objection !== undefined) tell({ kind: "entriesBarred", detail: options.objection });
     this.#limits = new OrderLimits({
       ...this.#parts,
       read: () => account.orderLimits?.() ?? publishedOrderLimits(spec.exchange),
@@ -276,7 +281,9 @@ export class ExchangeLine {
     ) {
       try {
         const facts = await late.join();
+        const detail = await this.#options.objectionOnJoining?.(facts);
         if (this.#ended.signal.aborted) break;
+        if (detail !== undefined) tell({ kind: "entriesBarred", detail });
         this.#isLate = false;
         tell({ kind: "joined" });
         this.#options.onJoined?.(facts);

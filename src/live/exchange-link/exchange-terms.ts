@@ -24,7 +24,7 @@ import { OrderBounds } from "./order-bounds.ts";
 export const TAG_CHARS = 6;
 const FOREIGN = "~";
 /** In place of the desk's name, which has no digit. */
-const FLATTEN = "f0";
+export const FLATTEN = "f0";
 const IN_FORCE: Readonly<Partial<Record<TimeInForce, ExchangeOrderRequest["timeInForce"]>>> = {
   [TimeInForce.GTC]: "GTC",
   [TimeInForce.IOC]: "IOC",

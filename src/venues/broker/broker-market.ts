@@ -36,6 +36,8 @@ export class BrokerMarket {
   /** Bounds of an order's price, as factors of the average price on spot and of the mark price on USD-M. */
   band: Readonly<Record<"up" | "down", Amount>>;
   listing: Listing = "trading";
+  /** On spot, what an account needs to trade here. Every account has only `SPOT`. */
+  permission = "SPOT";
   /** The kernel time at which a suspension ends. */
   reopensNs = Infinity;
   readonly #tickLot: Amount;

@@ -36,6 +36,9 @@ export const INCIDENTS = {
   delisting,
   reopening,
   stops: stopRules,
+  permission: ({ broker, params }) => {
+    broker.marketOf(params).permission = params.text("group") ?? params.missing("group");
+  },
   band: ({ broker, params }) => {
     const width = (params.amount("percent") ?? 0n) / 100n;
     // Binance's multipliers have four decimals.

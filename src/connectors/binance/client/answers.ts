@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { isDecimalText } from "../../../core/decimal.ts";
 import type { ExchangeFill, ExchangeOrder } from "../../connector.ts";
+import { permissionSetsField } from "./permissions.ts";
 
 /** The second code is for an order that ended unfilled long ago. */
 export const NO_SUCH_ORDER = [-2013, -2026] as const;
@@ -180,6 +181,7 @@ export const symbolAnswer = z.object({
   otoAllowed: z.boolean().default(false),
   opoAllowed: z.boolean().default(false),
   ocoAllowed: z.boolean().default(false),
+  permissionSets: permissionSetsField,
   filters: z.array(z.looseObject({ filterType: z.string() })),
 });
 

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { UserError } from "../../../core/errors.ts";
 import type {
   AccountFacts,
   AccountListener,
@@ -256,7 +255,11 @@ export abstract class BinanceConnector {
     );
   }
 
-  /** @throws {UserError} if the key may not trade */
+  /** As of the last call of `filters`. */
+  protected get listings(): readonly Listing[] {
+    return [...this.#listings.values()];
+  }
+
   protected async rules(): Promise<Omit<AccountFacts, "account">> {
     const { wallet } = this.options;
     const { tradingRight } = this.dialect;
@@ -266,8 +269,8 @@ export abstract class BinanceConnector {
       { path: `${wallet}/sapi/v1/account/apiRestrictions`, weight: 1 },
       z.looseObject({ enableWithdrawals: z.boolean() }),
     );
-    if (rights[tradingRight] === false) throw new UserError(`the key cannot trade: it lacks ${tradingRight}`);
-    return { withdrawalRights: restrictionsAnswer.parse(rights), instruments };
+    const forbidden = rights[tradingRight] === false ? [`the key cannot trade: it lacks ${tradingRight}`] : undefined;
+    return { withdrawalRights: restrictionsAnswer.parse(rights), forbidden, instruments };
   }
 
   protected fillsPage(query: Query): Promise<ExchangeFill[]> {

@@ -19,6 +19,7 @@ export interface Listing {
   /** The lowest sale and the highest purchase, as multiples of the mark price, or on spot of the average price. */
   readonly band: { readonly down: number; readonly up: number } | undefined;
   readonly hasMarketStops: boolean;
+  readonly permissionSets: readonly (readonly string[])[];
   /** Apart from `filters`, which an account on paper shares. */
   readonly requests: Pick<InstrumentFilters, "stopsMax" | "replacesStops" | "carriesStops">;
   /** Apart from `filters`, since it holds only where orders do not go by FIX. */
@@ -88,6 +89,7 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
   const stopsMax = Number(cap?.[market === "spot" ? "maxNumAlgoOrders" : "limit"]);
   return {
     hasMarketStops,
+    permissionSets: row.permissionSets,
     requests: {
       ...(stopsMax > 0 && { stopsMax }),
       replacesStops: row.cancelReplaceAllowed,

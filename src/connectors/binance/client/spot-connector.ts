@@ -1,6 +1,5 @@
 import { z } from "zod";
 import { DAY_MS } from "../../../core/bar-interval.ts";
-import { UserError } from "../../../core/errors.ts";
 import type {
   AccountFacts,
   AccountListener,
@@ -18,6 +17,7 @@ import type { BinanceOrder } from "./answers.ts";
 import { amountField, idField, isOwnId, MOVED_SUFFIX, PAGE_ROWS, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
 import { BinanceConnector } from "./binance-connector.ts";
+import { accountRights, forbiddenOnSpot } from "./permissions.ts";
 import { readSpotMovements } from "./spot-movements.ts";
 import { lastLinkOf, moveOnSpot } from "./spot-moves.ts";
 import { SpotStops } from "./spot-stops.ts";
@@ -28,7 +28,7 @@ const MOVEMENTS_MS = 7_000;
 
 const account = z.object({
   uid: idField.default(""),
-  canTrade: z.boolean().default(true),
+  ...accountRights,
   balances: z.array(z.object({ asset: z.string(), free: amountField, locked: amountField })),
 });
 const ACCOUNT = { path: "account", query: { omitZeroBalances: "true" }, weight: 20 } as const;
@@ -50,9 +50,9 @@ export class SpotConnector extends BinanceConnector implements Connector {
 
   async describe(): Promise<AccountFacts> {
     const rules = await this.rules();
-    const { uid, canTrade } = await this.rest.send(ACCOUNT, account);
-    if (!canTrade) throw new UserError("the account cannot trade: Binance shows canTrade as false");
-    return { ...rules, account: uid };
+    const { uid, ...rights } = await this.rest.send(ACCOUNT, account);
+    const symbols = this.listings.map(({ filters: { symbol }, permissionSets }) => ({ symbol, permissionSets }));
+    return { ...rules, account: uid, forbidden: rules.forbidden ?? forbiddenOnSpot(rights, symbols) };
   }
 
   async listen(listener: AccountListener): Promise<void> {

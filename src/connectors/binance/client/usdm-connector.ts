@@ -20,6 +20,7 @@ import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, readReport 
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
 import { BinanceConnector } from "./binance-connector.ts";
 import { NO_SUCH_ROUTE } from "./failures.ts";
+import { CANNOT_TRADE } from "./permissions.ts";
 import type { Income } from "./usdm-income.ts";
 import { FUNDING, HISTORY_MS, isOtherIncome, LIQUIDATION_CHARGE, OF_FILLS, readIncome } from "./usdm-income.ts";
 import { ALGO_PREFIX, readAlgoUpdate, UsdmStops } from "./usdm-stops.ts";
@@ -79,7 +80,12 @@ export class UsdmConnector extends BinanceConnector implements Connector {
       throw new UserError(
         `the account is in multi-assets mode and holds no ${lacking}: other collateral is not supported`,
       );
-    return { ...rules, account: wallets.at(0)?.accountAlias ?? "" };
+    const config = await this.rest.send(
+      { path: "accountConfig", weight: 5, absentCodes: [NO_SUCH_ROUTE] },
+      z.object({ canTrade: z.boolean().default(true) }).optional(),
+    );
+    const forbidden = config?.canTrade === false ? [CANNOT_TRADE] : rules.forbidden;
+    return { ...rules, account: wallets.at(0)?.accountAlias ?? "", forbidden };
   }
 
   async listen(listener: AccountListener): Promise<void> {

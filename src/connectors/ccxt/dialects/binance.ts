@@ -1,6 +1,7 @@
-import type { Exchange as Client } from "ccxt";
+import type { Exchange as Client, MarketInterface } from "ccxt";
 import { z } from "zod";
 import { exchangeInfoAnswer, restrictionsAnswer } from "../../binance/client/answers.ts";
+import { accountRights, forbiddenOnSpot, permissionSetsField } from "../../binance/client/permissions.ts";
 import type { ExchangeOrderRequest } from "../../connector.ts";
 import type { KeyFacts } from "../account.ts";
 import { Account } from "../account.ts";
@@ -79,11 +80,19 @@ export class BinanceAccount extends Account {
       {},
       z.looseObject({ enableSpotAndMarginTrading: z.boolean() }),
     );
-    if (!rights.enableSpotAndMarginTrading) throw cannotTrade("enableSpotAndMarginTrading");
     return {
       account: String(uid),
       withdrawalRights: restrictionsAnswer.parse(rights),
+      forbidden: cannotTrade(rights.enableSpotAndMarginTrading ? undefined : "enableSpotAndMarginTrading"),
     };
+  }
+
+  override async forbiddenAmong(markets: readonly MarketInterface[]): Promise<string[]> {
+    const symbols = markets.map(({ id = "", info }) => ({
+      symbol: id,
+      permissionSets: permissionSetsField.parse((info as Params)["permissionSets"]),
+    }));
+    return forbiddenOnSpot(await this.ask("privateGetAccount", {}, z.object(accountRights)), symbols);
   }
 
   override orderParams(order: ExchangeOrderRequest): Params {

@@ -16,6 +16,7 @@ import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { cannotTrade } from "../key-permissions.ts";
 import { leastQty } from "../listing.ts";
+import { allPages } from "../pages.ts";
 import { BybitOrders, executionRow, orderRow, TRADES } from "./bybit-orders.ts";
 
 const RECV_WINDOW_MS = 5_000;
@@ -142,17 +143,27 @@ export class BybitAccount extends BybitOrders {
     );
     if (result.uta !== "1") throw new UserError("expected a unified trading account, found a classic one");
     const { Spot, ContractTrade, Derivatives } = result.permissions;
-    if (result.readOnly !== "0") throw cannotTrade("Read-Write");
-    if (this.category === "spot" && !Spot.includes("SpotTrade")) throw cannotTrade("SpotTrade");
-    if (this.category === "linear" && !ContractTrade.includes("Order") && !Derivatives.includes("DerivativesTrade"))
-      throw cannotTrade("ContractTrade: Order");
+    const [needed, hasRight] =
+      this.category === "spot"
+        ? ["SpotTrade", Spot.includes("SpotTrade")]
+        : ["ContractTrade: Order", ContractTrade.includes("Order") || Derivatives.includes("DerivativesTrade")];
+    const lacking = hasRight ? undefined : needed;
     return {
       account: result.userID,
+      forbidden: cannotTrade(result.readOnly === "0" ? lacking : "Read-Write"),
       ...(result.deadlineDay > 0 && {
         caveats: [`the key expires in ${result.deadlineDay} days: replace it in time, or bind it to an IP address`],
       }),
       withdrawalRights: result.permissions.Wallet.filter((right) => /Withdraw|SubMemberTransfer/.test(right)),
     };
+  }
+
+  override async forbiddenAmong(markets: readonly MarketInterface[]): Promise<string[]> {
+    const row = z.object({ symbol: z.string() });
+    const offered = await allPages((cursor) => this.page("privateGetV5AccountInstrumentsInfo", { cursor }, row));
+    return markets
+      .filter(({ id }) => !offered.some(({ symbol }) => symbol === id))
+      .map(({ id }) => `${id} is not among the instruments that Bybit offers to this account`);
   }
 
   override orderParams(order: ExchangeOrderRequest): Params {

@@ -56,8 +56,11 @@ export class CoinbaseAccount extends Account {
       {},
       z.object({ can_trade: z.boolean(), can_transfer: z.boolean(), portfolio_uuid: z.string() }),
     );
-    if (!key.can_trade) throw cannotTrade("can_trade");
-    return { account: key.portfolio_uuid, withdrawalRights: key.can_transfer ? ["can_transfer"] : [] };
+    return {
+      account: key.portfolio_uuid,
+      forbidden: cannotTrade(key.can_trade ? undefined : "can_trade"),
+      withdrawalRights: key.can_transfer ? ["can_transfer"] : [],
+    };
   }
 
   /** Balances have more digits than ccxt's floats keep. */

@@ -115,8 +115,11 @@ export class KrakenAccount extends Account {
         "the key has no nonce window, so requests that overtake each other would fail: set it to 10000 at Kraken",
       );
     const missing = ["modify-trades", "close-trades"].find((right) => !result.permissions.includes(right));
-    if (missing !== undefined) throw cannotTrade(missing);
-    return { account: result.iban, withdrawalRights: result.permissions.filter((right) => right.includes("withdraw")) };
+    return {
+      account: result.iban,
+      forbidden: cannotTrade(missing),
+      withdrawalRights: result.permissions.filter((right) => right.includes("withdraw")),
+    };
   }
 
   override async feeRates(markets: readonly MarketInterface[]): Promise<FeeRates[]> {

@@ -110,7 +110,6 @@ export class OkxAccount extends OkxOrders {
         enableSpotBorrow: z.boolean().optional(),
       }),
     );
-    if (!perm.split(",").includes("trade")) throw cannotTrade("trade");
     if (this.instType === "SPOT" && acctLv === "1" && enableSpotBorrow === true)
       throw new UserError("expected an account whose spot orders cannot borrow, found spot borrowing switched on");
     if (this.instType === "SWAP" && acctLv === "4")
@@ -123,7 +122,20 @@ export class OkxAccount extends OkxOrders {
       throw new UserError("expected an account that may trade perpetuals, found spot mode");
     if (this.instType === "SWAP" && posMode !== "net_mode")
       throw new UserError("expected an account in one-way mode, found hedge mode");
-    return { account: uid, withdrawalRights: perm.split(",").filter((right) => /withdraw|transfer/.test(right)) };
+    const rights = perm.split(",");
+    return {
+      account: uid,
+      withdrawalRights: rights.filter((right) => /withdraw|transfer/.test(right)),
+      forbidden: cannotTrade(rights.includes("trade") ? undefined : "trade"),
+    };
+  }
+
+  override async forbiddenAmong(markets: readonly MarketInterface[]): Promise<string[]> {
+    const params = { instType: this.instType };
+    const offered = await this.rows("privateGetAccountInstruments", params, z.object({ instId: z.string() }));
+    return markets
+      .filter(({ id }) => !offered.some(({ instId }) => instId === id))
+      .map(({ id }) => `${id} is not among the instruments that OKX offers to this account`);
   }
 
   override orderParams(order: ExchangeOrderRequest): Params {

@@ -1,3 +1,4 @@
+import { areEntriesBarred } from "../../model/venue-health.ts";
 import { allowReducing } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 
@@ -13,6 +14,6 @@ export const reducingOnly: RiskCheck = {
     for (const scope of request.scopes) {
       if (desk.trading[scope.number] === "reducing") return allowReducing(request, desk, { scope });
     }
-    return request.lots;
+    return areEntriesBarred(desk.health) ? allowReducing(request, desk) : request.lots;
   },
 };

@@ -60,6 +60,7 @@ export function readSpotOrder({ broker, account, params }: SpotCall): SpotOrder 
 export function admit(orders: readonly SpotOrder[]): void {
   const { account, market } = orders[0];
   if (market.listing !== "trading") refuse(-2010, "Market is closed.");
+  if (market.permission !== "SPOT") refuse(-2010, "This symbol is not permitted for this account.");
   const { open } = account.in(market).orders;
   if (open.size + orders.length > OPEN_ORDERS_MAX) failFilter("MAX_NUM_ORDERS");
   for (const order of orders) {
