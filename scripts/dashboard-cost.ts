@@ -9,6 +9,7 @@ import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { assert } from "../src/core/assert.ts";
 import { estimate } from "../src/runs/performance/statistics/estimate.ts";
+import { DashboardClient } from "../src/testing/dashboard-client.ts";
 
 const HELPERS_STARTED_MS = 50;
 const CAN_PIN = spawnSync("taskset", ["--version"]).status === 0;
@@ -58,7 +59,10 @@ async function run(flags: readonly string[]): Promise<{ tape: string; cpuUs: num
   let cpuUs = NaN;
   const closed = once(child, "close");
   createInterface(child.stderr).on("line", (line) => {
-    if (line.startsWith("http://")) get(new URL("/api/stream", line), (stream) => stream.resume());
+    if (line.startsWith("http://"))
+      get(new URL("/api/stream", line), { headers: new DashboardClient(line).credentials }, (stream) =>
+        stream.resume(),
+      );
     else if (line.startsWith("cpu ")) cpuUs = Number(line.slice(4));
     else process.stderr.write(`${line}\n`);
   });

@@ -6,7 +6,7 @@ import { Access, secretIn } from "./access.ts";
 
 const host = "127.0.0.1:80";
 const access = new Access({ address: "127.0.0.1", family: "IPv4", port: 80 });
-const authorization = `Bearer ${access.url.split("=")[1]}`;
+const authorization = `Bearer ${access.url.split("=").at(-1)}`;
 
 test.each([
   ["a command without a token", "POST", {}, "token"],
@@ -19,9 +19,9 @@ test.each([
   expect(access.refusal({ method, headers: { host, ...headers } })).toContain(reason);
 });
 
-test("beyond loopback reading needs the cookie, which does not allow commands", () => {
-  const open = new Access({ address: "0.0.0.0", family: "IPv4", port: 80 });
-  const headers = { host: "desk", cookie: `other=1; ${open.cookie}` };
+test.each(["127.0.0.1", "0.0.0.0"])("at %s reading needs the cookie, which does not allow commands", (address) => {
+  const open = new Access({ address, family: "IPv4", port: 80 });
+  const headers = { host, cookie: `other=1; ${open.cookie}` };
   expect(open.refusal({ method: "GET", headers: { host } })).toContain("token");
   expect(open.refusal({ method: "GET", headers })).toBeUndefined();
   expect(open.refusal({ method: "POST", headers })).toContain("token");

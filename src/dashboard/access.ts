@@ -9,7 +9,7 @@ const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/;
 
 /** Decides who may read and who may send commands. */
 export class Access {
-  /** The address to open. The page reads the token from the fragment. */
+  /** The address to open. Its query earns the cookie, and the page reads the token for commands from its fragment. */
   readonly url: string;
   /** Proves the token on requests that cannot carry a header. Cookies ignore ports, so its name has one. */
   readonly cookie: string;
@@ -23,7 +23,7 @@ export class Access {
       createHmac("sha256", secret).update(`${use} ${host}`).digest("hex").slice(0, 32);
     this.#token = derive("token");
     this.cookie = `tradeswarm-${port}=${derive("cookie")}`;
-    this.url = `http://${host}/${this.#isLoopback ? "" : `?token=${this.#token}`}#token=${this.#token}`;
+    this.url = `http://${host}/?token=${this.#token}#token=${this.#token}`;
   }
 
   isToken(text: string | null): boolean {
@@ -39,7 +39,7 @@ export class Access {
     const isForeign = headers["sec-fetch-site"]?.endsWith("-site") === true;
     if (isForeign && headers["sec-fetch-dest"] !== "document") return "other sites may only link to the dashboard";
     if (isSame(authorization, `Bearer ${this.#token}`)) return undefined;
-    const mayRead = this.#isLoopback || cookie.split("; ").some((each) => isSame(each, this.cookie));
+    const mayRead = cookie.split("; ").some((each) => isSame(each, this.cookie));
     return method === "GET" && mayRead
       ? undefined
       : "the token is missing or wrong: open the address that was printed last";

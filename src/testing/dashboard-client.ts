@@ -20,9 +20,15 @@ export class DashboardClient {
     this.#url = new URL(url);
   }
 
+  get credentials(): { authorization: string } {
+    return { authorization: `Bearer ${this.#url.hash.replace("#token=", "")}` };
+  }
+
   /** Resumes the stream, and follows it until the state meets the condition. */
   async until(isMet: (state: DashboardState) => boolean): Promise<DashboardState> {
-    const request = get(new URL("/api/stream", this.#url), { headers: { "last-event-id": this.#lastEventId } });
+    const request = get(new URL("/api/stream", this.#url), {
+      headers: { ...this.credentials, "last-event-id": this.#lastEventId },
+    });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     const lines = createInterface(response);
     try {
@@ -42,13 +48,17 @@ export class DashboardClient {
   }
 
   async get<T = DashboardState>(path: string): Promise<T> {
-    return (await (await fetch(new URL(path, this.#url))).json()) as T;
+    return (await (await this.request(path)).json()) as T;
+  }
+
+  request(path: string): Promise<Response> {
+    return fetch(new URL(path, this.#url), { headers: this.credentials });
   }
 
   async post(command: object | string): Promise<{ error?: string; state?: string }> {
     const response = await fetch(new URL("/api/commands", this.#url), {
       method: "POST",
-      headers: { authorization: `Bearer ${this.#url.hash.replace("#token=", "")}` },
+      headers: this.credentials,
       body: typeof command === "string" ? command : JSON.stringify(command),
     });
     return (await response.json()) as object;

@@ -181,7 +181,8 @@ test("a short press sends no kill, and a kill without the token is refused", asy
   const served = await harness.fly(DESK, 1);
   const page = await harness.newPage();
   await page.clock.install({ time: 0 });
-  await page.goto(new URL(served.url).origin);
+  // The query earns the cookie, with which the page may only read.
+  await page.goto(served.url.replace(/#.*/, ""));
   await button(page, /KILL/).click();
   await page.clock.pauseAt(3_600_000);
   await page.keyboard.press("Enter");

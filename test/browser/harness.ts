@@ -55,7 +55,7 @@ export class Harness {
   /** Starts a command, and waits for the address that it prints. */
   serve(args: readonly string[], port = "0"): Promise<Served> {
     const runs = args[0] === "live" ? [] : ["--runs", this.folder];
-    return this.start([...args, ...runs, "--port", port], /http:\/\/127\.0\.0\.1:\d+\/#token=\w+/);
+    return this.start([...args, ...runs, "--port", port], /http:\/\/127\.0\.0\.1:\d+\/\?token=\w+#token=\w+/);
   }
 
   start(args: readonly string[], address: RegExp): Promise<Served> {

@@ -78,7 +78,7 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
   expect(Number(mean)).toBeCloseTo((before.close + signal.close + entry.close) / 3);
   expect(Number(stopPrice)).toBeCloseTo(signal.close * 0.97, 1);
   expect(Number(targetPrice)).toBeCloseTo(signal.close * 1.05, 1);
-  expect((await fetch(new URL("/api/chart?agent=down", url))).status).toBe(400);
+  expect((await new DashboardClient(url).request("/api/chart?agent=down")).status).toBe(400);
   await page.keyboard.press("n");
   await expectPhoneDeck(page, "Positions");
   await page.close();
@@ -244,8 +244,8 @@ test("the list of runs names damaged and foreign folders, and sorts, compares an
   await shows(panel(page, "Return, %"), /old .*800\.00%.*ema-cross .*\d%/s);
   await shows(panel(page, "Differences"), /different periods.*Net return\s+\+800\.0%.*The code is the same/s);
   expect(await violations(page)).toEqual([]);
-  expect((await fetch(new URL("/api/differences?a=docs&b=docs", url))).status).toBe(400);
-  expect((await fetch(new URL("/report?run=docs", url))).status).toBe(400);
+  expect((await new DashboardClient(url).request("/api/differences?a=docs&b=docs")).status).toBe(400);
+  expect((await new DashboardClient(url).request("/report?run=docs")).status).toBe(400);
   expect((await fetch(new URL("/api/open?run=docs", url), { method: "POST" })).status).toBe(403);
   await button(page, /^ema-cross/).click();
   await shows(panel(page, "Result"), /ema-cross on .*Net return/s);

@@ -31,9 +31,11 @@ place.write("plain.yaml", scenarioText({ duration: "2m" }));
 
 async function recordAndOpen(scenario: string): Promise<DashboardClient> {
   const { stdout } = await place.start("run", scenario, "--dashboard", "--port", "0").ended;
-  expect(stdout).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=\w+$/m);
+  expect(stdout).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/\?token=\w+#token=\w+$/m);
   const { child } = place.start("dashboard", "runs/latest");
   const [url] = (await once(child.stdout as Readable, "data")) as [Buffer];
+  for (const path of ["/", "/api/stream", "/api/trades", "/api/result", "/report"])
+    expect((await fetch(new URL(path, String(url).trim()))).status).toBe(403);
   return new DashboardClient(String(url).trim());
 }
 

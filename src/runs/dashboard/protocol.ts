@@ -1,4 +1,4 @@
-// The routes of the dashboard's server. The printed address is `http://127.0.0.1:PORT/#token=TOKEN`.
+// The routes of the dashboard's server. The printed address is `http://127.0.0.1:PORT/?token=TOKEN#token=TOKEN`.
 //
 //   GET  /api/stream                  server-sent events, each an `Update`; resumes from Last-Event-ID
 //   GET  /api/moment?timeNs=T         an `Update` with the run at that time, or with `event=N` after that event;
