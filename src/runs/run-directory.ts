@@ -5,6 +5,7 @@ import { syncName } from "../store/durable-name.ts";
 import { writerSuffix } from "../store/s3/store-paths.ts";
 import { contestRuns, isSession } from "./kinds/run-files.ts";
 import { kindOf, type RunKind, runMeantBy } from "./kinds/run-kinds.ts";
+import { withoutKnownSecrets } from "../store/keys/find-secrets.ts";
 
 /** Runs that may begin in the same second under the same name. */
 const SAME_SECOND_MAX = 100;
@@ -84,7 +85,16 @@ export class RunDirectory {
   }
 
   writeJson(file: string, value: unknown): void {
-    writeFileSync(join(this.path, file), `${JSON.stringify(value, undefined, 2)}\n`);
+    this.writeText(file, `${JSON.stringify(value, undefined, 2)}\n`);
+  }
+
+  /** The file gets none of the secrets that the command was given. */
+  writeText(file: string, text: string): void {
+    writeFileSync(join(this.path, file), withoutKnownSecrets(text));
+  }
+
+  writeReport(page: string): void {
+    this.writeText("report.html", page);
   }
 }
 

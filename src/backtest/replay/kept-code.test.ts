@@ -146,6 +146,22 @@ test("packages and keys are not copied, whatever imports them", () => {
   expect(copies()).toEqual(["a.ts", "coins.json"]);
 });
 
+test("a script with a key has no copy, and a replay takes the original or says why it cannot", async () => {
+  const key = 'export const API_SECRET = "made-up";';
+  write({ "keys.ts": key, "a.ts": agentWith('import { API_SECRET } from "./keys.ts";', "API_SECRET") });
+  const stored = store("a.ts");
+  expect(copies()).toEqual(["a.ts"]);
+  write({ "a.ts": "edited" });
+  expect(await look(stored)).toBe("made-up");
+  write({ "keys.ts": "" });
+  const { problems } = await locateCode(stored, { run: join(root, "runs/first") });
+  expect(problems.at(-1)?.message).toContain("It held a key, so the run has no copy of it");
+
+  write({ "b.py": 'api_key = "made-up"' });
+  expect(store("b.py")).toMatchObject([{ holdsKey: true }]);
+  expect(copies()).toEqual(["a.ts"]);
+});
+
 test("an edit while the run lasts does not get into its copy", async () => {
   write({ "a.ts": agentWith("", "1") });
   const code = codeFiles(join(root, "a.ts"));

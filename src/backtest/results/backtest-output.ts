@@ -18,6 +18,7 @@ import type { InstrumentSummary } from "../instruments/describe-instruments.ts";
 import { resultHash } from "../orders/order-tape.ts";
 import { resultFigures, resultsOf } from "../../runs/performance/results.ts";
 import type { VenueSummary } from "../venues/backtest-venues.ts";
+import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary
@@ -140,7 +141,7 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
   const reported = (later: CheckedBacktest): TrackRecord => ({
     ...later.record,
     trials,
-    assumptions: [...(later.record.assumptions ?? []), ["Command", command]],
+    assumptions: withoutSecretFields([...(later.record.assumptions ?? []), ["Command", command] as const]),
   });
   const results = writeAllTables(run, reported(checked));
   if (storing.isReportLate !== true) writeReport(run, results);

@@ -1,5 +1,3 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { summaryOf } from "../../runs/performance/result-summary.ts";
@@ -51,11 +49,11 @@ export function storeSweep(sweep: JudgedSweep, command: string): { directory: Ru
   const summary = { ...sweepSummary(sweep), run: withStoreUrls(directory.path) };
   stateKind(directory.path, sweep.walkForward === undefined ? "sweep" : "walk-forward");
   directory.writeJson("sweep.json", summary);
-  writeFileSync(join(directory.path, "sweep.csv"), sweepCsv(sweep));
+  directory.writeText("sweep.csv", sweepCsv(sweep));
   const best = directory.child("best");
   const results = writeResults(best.path, sweep.results.record);
   best.writeJson("performance.json", { ...resultFigures(results), summary: summaryOf(results) });
-  writeFileSync(directory.report, sweepPage(sweep, command));
+  directory.writeReport(sweepPage(sweep, command));
   return { directory, summary };
 }
 

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
@@ -86,7 +85,7 @@ export async function candleStressCommand(
   keepFiles(directory.path, code);
   stateKind(directory.path, "candle-stress");
   directory.writeJson("stress.json", summary);
-  writeFileSync(directory.report, candleStressPage(stress, command));
+  directory.writeReport(candleStressPage(stress, command));
   if (options.json !== true) logInstruments(terminal, record);
   if (options.json === true) terminal.outJson(summary);
   else

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
@@ -61,7 +60,7 @@ export async function flyContest(
   }).finally(() => bar.clear());
   const result = contestResult(contest, rounds, manifest.command);
   directory().writeJson("result.json", result);
-  writeFileSync(directory().report, renderContestReport(result));
+  directory().writeReport(renderContestReport(result));
   const run = relative(process.cwd(), directory().path);
   const wallMs = performance.now() - startMs;
   if (json === true) terminal.outJson({ ...result, wallMs, run });

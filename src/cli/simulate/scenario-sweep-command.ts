@@ -1,6 +1,6 @@
-import { statSync, writeFileSync } from "node:fs";
+import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
 import { RUNS_MAX } from "../../backtest/sweep/space.ts";
 import { installLocalChain } from "../../chain/local/install.ts";
@@ -231,8 +231,8 @@ function store(
   const directory = RunDirectory.create(resolve(options.runs), `${result.scenario}-sweep`, new Date());
   stateKind(directory.path, "scenario-sweep");
   directory.writeJson("result.json", result);
-  writeFileSync(join(directory.path, "sweep.csv"), sweepCsv(result));
-  writeFileSync(directory.report, renderSweepReport(result, options.measure));
+  directory.writeText("sweep.csv", sweepCsv(result));
+  directory.writeReport(renderSweepReport(result, options.measure));
   const files = new Map(variants.flatMap((variant) => variant.files).map((each) => [each.path, each]));
   if (files.size > 0) keepFiles(directory.path, [...files.values()]);
   return directory;

@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { formatDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
@@ -162,7 +161,7 @@ function publish(result: StressResult, code: readonly ManifestFile[], options: S
   keepFiles(directory.path, code);
   stateKind(directory.path, "twin-stress");
   directory.writeJson("result.json", stored);
-  writeFileSync(directory.report, stressPage(result));
+  directory.writeReport(stressPage(result));
   const report = relative(process.cwd(), directory.report);
   if (options.json === true) return terminal.outJson({ ...stored, report });
   const paragraphs = [

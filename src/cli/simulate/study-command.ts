@@ -1,4 +1,3 @@
-import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
@@ -78,7 +77,7 @@ export async function studyCommand(name: string | undefined, options: StudyComma
   const directory = RunDirectory.create(resolve(options.out), study.name, new Date());
   stateKind(directory.path, "study");
   directory.writeJson("result.json", result);
-  writeFileSync(directory.report, renderStudyReport(study, result));
+  directory.writeReport(renderStudyReport(study, result));
   if (options.json === true) terminal.outJson(result);
   else terminal.out(studyText(study, result, relative(process.cwd(), directory.report)));
   return samples.seeds.length < seeds.length ? ExitCode.interrupted : ExitCode.ok;

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { holdsKeys, isFile, mayKeep, type SourceFile } from "../../runs/code/source-files.ts";
+import { holdsKeys, isFile, isOwnCode, SCRIPT_NAME, type SourceFile } from "../../runs/code/source-files.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { KeptAgent } from "./code-record.ts";
@@ -19,14 +19,19 @@ export interface TakenAgent {
 /** Reads an agent's file and its local imports as they are now. */
 export function takeAgent(agent: string): TakenAgent {
   const sources = modulesOf(agent).map((path) => ({ path, content: boundedFile(path, BytesMax.state) }));
-  const kept = sources.filter((file) => mayKeep(file, [agent]));
+  // The desk's folder is private, so it keeps a script with a key. A key in JSON can be replaced without a new start.
+  const kept = sources.filter((file) => isOwnCode(file, [agent]) && (file.path === agent || !isKeyFile(file)));
   return {
     files: kept.map(({ path, content }) => ({
       path: relative(dirname(agent), path).replaceAll(sep, "/"),
       base64: content.toString("base64"),
     })),
-    withKeys: sources.filter((file) => !kept.includes(file) && holdsKeys(file)).map(({ path }) => path),
+    withKeys: sources.filter((file) => !kept.includes(file) && isKeyFile(file)).map(({ path }) => path),
   };
+}
+
+function isKeyFile(file: SourceFile): boolean {
+  return !SCRIPT_NAME.test(file.path) && !file.path.endsWith(".py") && holdsKeys(file);
 }
 
 /** @throws {UserError} if a desk cannot keep so much */

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { KeptCode } from "./kept-code.ts";
 import { candidatesOf } from "./script-modules.ts";
-import { isUsersFile, realPathOf, SCRIPT_NAME } from "./source-files.ts";
+import { holdsKeys, isUsersFile, realPathOf, SCRIPT_NAME } from "./source-files.ts";
 
 const MODULE_SYNTAX = /^\s*(?:import|export)(?:\s+(?!type\b|interface\b)|[{*"'])|\bimport\.meta\b|^await\b/m;
 
@@ -87,6 +87,8 @@ function firstFound(places: readonly string[], find: (place: string) => ResolveF
 function warnOfUnkept(path: string): void {
   if (!SCRIPT_NAME.test(path) || !isUsersFile(path, []) || warned.has(path)) return;
   warned.add(path);
+  // A run has checked such a file by its hash.
+  if (holdsKeys({ path, content: boundedFile(path, BytesMax.text) })) return;
   process.stderr.write(
     `warning: ${path} is not part of the kept code, and runs as it is now: import it by a literal name\n`,
   );

@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import { realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
+import { hasSecret } from "../../store/keys/find-secrets.ts";
 
 /** A file as it was at one moment. */
 export interface SourceFile {
@@ -13,10 +14,8 @@ export interface SourceFile {
 
 export const SCRIPT_NAME = /\.[cm]?[jt]s$/;
 const KEPT_NAME = /\.(?:[cm]?[jt]s|py|json|onnx)$/;
-const ENV_NAME = /^\.env(?:\.|$)/;
-/** A field of JSON whose name and length suggest a key. `ciphertext` is that of an Ethereum key store. */
-const KEY_FIELD =
-  /"[\w-]{0,40}(?:ciphertext|secret(?:[_-]?(?:access[_-]?)?key)?|(?:api|private)[_-]?key|(?:api|access|auth|bot)[_-]?token|password|passphrase|mnemonic)"\s*:\s*"[^"]/i;
+const ENV_NAME = /^\.env(?:\.|$)|\.env$/;
+const YAML_NAME = /\.ya?ml$/i;
 /** The innermost installed package on a path. */
 const PACKAGE_FOLDER = /^.*[\\/](?:node_modules|site-packages|dist-packages)[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
 /** `src` or `dist`. */
@@ -39,14 +38,14 @@ export function contentOf({ path, sha256 }: Record<"path" | "sha256", string>): 
   return matches() ? lastRead.get(path) : undefined;
 }
 
-/** Whether a file is the user's own, and holds no keys. @param agents the files that the user has named */
-export function mayKeep(file: SourceFile, agents: readonly string[]): boolean {
-  if (agents.includes(file.path)) return true;
-  return KEPT_NAME.test(file.path) && !holdsKeys(file) && isUsersFile(file.path, agents);
+/** Whether a file is the user's own code or model. @param agents the files that the user has named */
+export function isOwnCode({ path }: SourceFile, agents: readonly string[]): boolean {
+  return agents.includes(path) || (KEPT_NAME.test(path) && isUsersFile(path, agents));
 }
 
 export function holdsKeys({ path, content }: SourceFile): boolean {
-  return ENV_NAME.test(basename(path)) || (path.endsWith(".json") && KEY_FIELD.test(content.toString("latin1")));
+  if (ENV_NAME.test(basename(path))) return true;
+  return !path.endsWith(".onnx") && hasSecret(content.toString("latin1"), { isYaml: YAML_NAME.test(path) });
 }
 
 /** False for a file of tradeswarm, and for one of a package that none of the agents is part of. */

@@ -152,13 +152,14 @@ async function locate(layouts: readonly (readonly ManifestFile[])[]): Promise<Lo
 
 async function changesOf(files: readonly ManifestFile[]): Promise<Problem[]> {
   const problems: Problem[] = [];
-  for (const { role, name, path, sha256 } of files) {
+  for (const { role, name, path, sha256, holdsKey } of files) {
     const found = isFile(path) ? await hashFile(path) : undefined;
     const message =
       found === undefined
         ? `it is not at ${path} any more; name its place with ${role === "recording" ? "--data" : "--agents"}`
         : `${path} is not the file that the run was made with: expected SHA-256 ${sha256}, found ${found}`;
-    if (found !== sha256) problems.push({ path: name, message });
+    const why = holdsKey === true ? ". It held a key, so the run has no copy of it" : "";
+    if (found !== sha256) problems.push({ path: name, message: message + why });
   }
   return problems;
 }

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
 import { keepCode, KeptCode, viewOf } from "../code/kept-code.ts";
-import { contentOf, mayKeep } from "../code/source-files.ts";
+import { contentOf, holdsKeys, isOwnCode, type SourceFile } from "../code/source-files.ts";
 import type { ManifestFile } from "../manifest.ts";
 
 /** Where to look for the files of a run, besides where they were. */
@@ -17,25 +17,34 @@ export interface Whereabouts {
 /** Copies the user's code into a run's folder, and adds each file's path from there, so that both can be moved together. */
 export function withPathsFrom(run: string, files: readonly ManifestFile[]): ManifestFile[] {
   const folder = realpathSync(run);
-  const places = keepFiles(folder, files);
+  const { copied, withKeys } = sourcesOf(files);
+  const places = keepCode(folder, copied);
   return files.map(({ role, name, sha256, path: read }) => {
     const path = viewOf(read).original;
     const fromRun = relative(folder, path).replaceAll(sep, "/");
-    return { role, name, path, sha256, fromRun, ...(places.has(path) && { kept: places.get(path) }) };
+    const kept = places.has(path) && { kept: places.get(path) };
+    return { role, name, path, sha256, fromRun, ...kept, ...(withKeys.includes(path) && { holdsKey: true }) };
   });
 }
 
 /** Copies the user's code, as it was when it was hashed, into a run's folder. @returns the copies' places by original */
 export function keepFiles(run: string, files: readonly ManifestFile[]): Map<string, string> {
+  return keepCode(run, sourcesOf(files).copied);
+}
+
+function sourcesOf(files: readonly ManifestFile[]): { copied: SourceFile[]; withKeys: string[] } {
   const agents = files.filter(({ role }) => role === "agent").map(({ path }) => viewOf(path).original);
-  const sources = files
+  const own = files
     .filter(({ role }) => role !== "recording")
     .flatMap((file) => {
       const content = contentOf(file);
       return content === undefined ? [] : [{ path: viewOf(file.path).original, content }];
     })
-    .filter((file) => mayKeep(file, agents));
-  return keepCode(run, sources);
+    .filter((file) => isOwnCode(file, agents));
+  const withKeys = own.filter(holdsKeys).map(({ path }) => path);
+  // An agent that runs from its original imports the originals too, so their copies would never be read.
+  const hasAllAgents = !agents.some((agent) => withKeys.includes(agent));
+  return { copied: hasAllAgents ? own.filter(({ path }) => !withKeys.includes(path)) : [], withKeys };
 }
 
 /** The places where the files may be, the likeliest first. They import one another, so they move as a whole. */

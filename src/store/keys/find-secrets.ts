@@ -1,0 +1,106 @@
+// Recognises secrets in code, settings and commands, so that none gets into a run's folder. Runs are sent and uploaded.
+import { isAbsolute } from "node:path";
+
+/** What is stored in the place of a secret. */
+const LEFT_OUT = "[secret]";
+
+/** How the name of a field, a variable or a parameter ends if it holds a key. `ciphertext` is that of an Ethereum key store. */
+const NAME = String.raw`(?:ciphertext|secret(?:[_-]?(?:access[_-]?)?key)?|(?:api|private)[_-]?key|(?:api|access|auth|bot)[_-]?token|passw(?:or)?d|passphrase|mnemonic)`;
+/** These names are also those of harmless things, such as a coin, so the value must look random too. */
+const VAGUE_NAME = "(?:key|token)";
+const RANDOM = String.raw`(?!0x[\da-f]{40}\b)(?=[\w+/=.:-]*\d)(?=[\w+/=.:-]*[a-z])[\w+/=.:-]{20,}`;
+/** What may stand between a name and its literal: a type, and then `=`, `:`, or the `??` or comma before a default. */
+const IS = String.raw`["'\]]{0,2}\)?\s*(?::\s*\w+\s*=|[:=]|\?\?|\|\||or\b)\s*[br]?`;
+const QUOTE = "[\"'`]";
+/** Neither a template nor the name of an environment variable is a secret. */
+const LITERAL = String.raw`(?!\$\{|\{|[A-Z][A-Z\d]*_[A-Z_]+["'\x60])[^"'\x60\n]+`;
+
+/** The first group of each is the secret. These hold in any text. */
+const SHAPES: readonly RegExp[] = [
+  /\b[a-z][a-z\d+]{1,11}:\/\/((?![$]?\{)[^\s/@"'`]*[^\s/@"'`}])@/gi,
+  /[?&][\w-]{0,40}(?:key|token|secret|passw(?:or)?d|sig|signature|auth|credential)=(?![$]?\{)([^\s&#"'`]+)/gi,
+  /(?:hooks\.slack\.com\/services|discord(?:app)?\.com\/api\/webhooks)\/([\w/-]{8,})/g,
+  /(?<!\d)(\d{8,12}:[\w-]{35})(?![\w-])/g,
+  /(?<![\w-])((?:sk|xox[abp])-(?=[\w-]*\d)[\w-]{20,}|AKIA[A-Z\d]{16}|ghp_\w{30,})/g,
+  /\bBearer ([\w+/=.-]{12,})/g,
+  /-----BEGIN [A-Z ]*PRIVATE KEY-----([^-]+)/g,
+];
+/** A setting as a command has it, such as `--set apiKey=…`. */
+const SETTINGS: readonly RegExp[] = [
+  new RegExp(String.raw`${NAME}=(?!\d+(?:\s|$))([^\s"']+)`, "gi"),
+  new RegExp(`${VAGUE_NAME}=(${RANDOM})`, "gi"),
+];
+const IN_CODE: readonly RegExp[] = [
+  new RegExp(`${NAME}${IS}${QUOTE}(${LITERAL})`, "gi"),
+  new RegExp(`${VAGUE_NAME}${IS}${QUOTE}(${RANDOM})${QUOTE}`, "gi"),
+  new RegExp(String.raw`(?:getenv|environ\.get)\(\s*["'][\w-]*${NAME}["']\s*,\s*["'](${LITERAL})`, "gi"),
+  /hook[^\n]{0,60}?(?:\n[^\n]{0,20}?)?\bhttps?:\/\/[^\s/"'`]+\/(?![$]?\{)([^\s"'`,}]+)/gi,
+];
+const IN_YAML: readonly RegExp[] = [
+  new RegExp(String.raw`${NAME}: +([^\s"'#{[][^\s,}]*)`, "gi"),
+  new RegExp(`${VAGUE_NAME}: +(${RANDOM})`, "gi"),
+];
+const SECRET_FIELD = new RegExp(`${NAME}$`, "i");
+const SECRET_VARIABLE = /(?:^|_)(?:\w*KEY|SECRET|TOKEN|PASS(?:WORD|WD|PHRASE)?|MNEMONIC|(?:WEB)?HOOK(?:_URL)?)$/i;
+/** A shorter text may stand anywhere by chance. */
+const SECRET_CHARS_MIN = 8;
+
+/** Whether source code or a file of settings has a secret written into it. */
+export function hasSecret(text: string, { isYaml }: { readonly isYaml: boolean }): boolean {
+  const patterns = [...SHAPES, ...IN_CODE, ...(isYaml ? IN_YAML : [])];
+  return patterns.some((pattern) => text.search(pattern) >= 0) || knownSecrets().some((each) => text.includes(each));
+}
+
+/** A copy of plain data, such as a scenario or a command, without its secrets and the recipients of its alerts. */
+export function withoutSecretFields<Value>(given: Value): Value {
+  const known = knownSecrets();
+  const cleaned = (value: unknown, name: string): unknown => {
+    if (typeof value === "string") {
+      if (value !== "" && SECRET_FIELD.test(name)) return LEFT_OUT;
+      const isVague = /(?:key|token)$/i.test(name) && new RegExp(`^${RANDOM}$`, "i").test(value);
+      return isVague ? LEFT_OUT : without(withoutMatches(value), known);
+    }
+    if (Array.isArray(value)) return value.map((item) => cleaned(item, name));
+    if (!(value instanceof Object) || Object.getPrototypeOf(value) !== Object.prototype) return value;
+    const { kind } = value as { readonly kind?: unknown };
+    if (name === "to" && kind === "webhook") return { kind, url: LEFT_OUT };
+    if (name === "to" && kind === "command") return { kind, command: [LEFT_OUT] };
+    return Object.fromEntries(Object.entries(value).map(([key, own]) => [key, cleaned(own, key)]));
+  };
+  return cleaned(given, "") as Value;
+}
+
+/** A finished page or JSON text without the secrets that this process was given in its environment or its arguments. */
+export function withoutKnownSecrets(text: string): string {
+  return without(text, knownSecrets());
+}
+
+function knownSecrets(): string[] {
+  const variables = Object.entries(process.env).flatMap(([name, value = ""]) =>
+    SECRET_VARIABLE.test(name) && !isAbsolute(value) ? [value.trim()] : secretsIn(value, SHAPES),
+  );
+  const found = [...variables, ...process.argv.flatMap((word) => secretsIn(word))];
+  // A number would be cut out of the figures.
+  return found.filter((each) => each.length >= SECRET_CHARS_MIN && Number.isNaN(Number(each)));
+}
+
+function secretsIn(text: string, patterns: readonly RegExp[] = [...SHAPES, ...SETTINGS]): string[] {
+  return patterns.flatMap((pattern) => Array.from(text.matchAll(pattern), ([, secret]) => secret));
+}
+
+function withoutMatches(text: string): string {
+  let rest = text;
+  for (const pattern of [...SHAPES, ...SETTINGS])
+    rest = rest.replaceAll(pattern, (match, secret: string) => {
+      const at = match.lastIndexOf(secret);
+      return match.slice(0, at) + LEFT_OUT + match.slice(at + secret.length);
+    });
+  return rest;
+}
+
+function without(text: string, secrets: readonly string[]): string {
+  let rest = text;
+  // One secret may be a part of another.
+  for (const secret of secrets.toSorted((a, b) => b.length - a.length)) rest = rest.replaceAll(secret, LEFT_OUT);
+  return rest;
+}
