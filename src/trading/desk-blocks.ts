@@ -2,6 +2,7 @@ import type { Nanos } from "../core/units.ts";
 import { BLOCK_KINDS, BLOCK_NAMES, type Block, type BlockName, blockOf } from "../desk/model/block-kinds.ts";
 import { LOSS_KINDS } from "../desk/model/limits.ts";
 import type { DeskMarket } from "../desk/model/listing.ts";
+import { splitText } from "../desk/model/share-split.ts";
 import type { Scope } from "../desk/model/scope.ts";
 import {
   FAILING_JOURNAL,
@@ -138,6 +139,8 @@ function marketBlock(
     const isHeld = desk.exposure.held(desk.scopes.portfolio.row, number) !== 0;
     return blockOf("suspended", subject, { detail: haltedAs, args: isHeld ? giveUpArgs : undefined });
   }
+  const split = desk.splits.get(number);
+  if (split !== undefined) return blockOf("shareSplit", subject, { detail: splitText(split), args: ["--accept"] });
   if (desk.missingLots[number] > 0 && unavailableLots(desk, number) > 0 && !record.haltedVenues.has(venue))
     return blockOf("coinsLocked", subject, { args: giveUpArgs });
   if (desk.marginCalls.has(number)) return blockOf("marginCall", subject);

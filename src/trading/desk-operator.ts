@@ -22,6 +22,7 @@ export type OperatedDesk = Pick<
   | "reconcile"
   | "changeLimits"
   | "agents"
+  | "splitGuard"
   | "record"
   | "value"
 >;
@@ -66,6 +67,7 @@ export class DeskOperator {
         }
         break;
       case DeskAction.acceptAccounts:
+        this.#desk.splitGuard.accept();
         for (const follower of path.accounts.followers.values()) follower.accept();
         path.accounts.unknownPast.accept();
         this.#desk.reconcile();

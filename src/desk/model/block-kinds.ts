@@ -72,6 +72,14 @@ const table = {
     end: "It ends with the first start at which the cause is gone",
     denials: ["reducingOnly"],
   },
+  shareSplit: {
+    cause: "The share seems to have split, so its stops and all other orders wait",
+    scope: "market",
+    waitsFor: "person",
+    end: "Confirm the split, and the position, its cost and its exits are restated",
+    command: "reconcile",
+    denials: ["reconciling"],
+  },
   accountDiffers: {
     cause: "The account differs from the desk's books, and nothing explains it",
     scope: "venue",

@@ -28,6 +28,8 @@ export interface InstrumentTerms {
   readonly expiresNs: () => Nanos;
   /** The next ex-date, and when the last session before it ends. Undefined for an instrument without splits. */
   readonly nextSplit?: ((nowNs: Nanos) => { readonly day: string; readonly eveEndsNs: Nanos } | undefined) | undefined;
+  /** New shares for one old one, in the latest split whose eve has ended. */
+  readonly lastSplit?: ((nowNs: Nanos) => number | undefined) | undefined;
   /** Whether it has breaks, weekends or holidays. */
   readonly hasPauses: boolean;
   /** When the present session began, or the next one begins. -Infinity if the market never pauses. */

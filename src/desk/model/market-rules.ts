@@ -15,6 +15,8 @@ export interface MarketRules {
   readonly lacksReduceOnly?: boolean | undefined;
   /** Nothing keeps an order from taking effect long after it was sent, so "no such order" is never a proof. */
   readonly takesLateOrders?: boolean | undefined;
+  /** It may be a share, whose broker changes the position at a split without any report. */
+  readonly maySplit?: boolean | undefined;
   /** Its feed has quotes alone. */
   readonly lacksTrades?: boolean | undefined;
   /** Whether a stop can rest there, and whether it can share its coins with a target. */

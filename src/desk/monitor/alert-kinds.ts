@@ -113,6 +113,10 @@ const table = {
     "warning",
     "The desk holds a contract that expires within five days. It closes the position in the last minute, and does not roll it.",
   ],
+  shareSplit: [
+    "critical",
+    "A share seems to have split. Its stop-losses and all other orders wait until you confirm that.",
+  ],
   splitNear: ["warning", "The desk holds a share that splits within five days. It closes the position just before."],
   breakerTripped: ["critical", "A circuit breaker has stopped or restricted trading until you resume it."],
   volatilityHalt: [

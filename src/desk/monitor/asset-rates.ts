@@ -31,10 +31,11 @@ export class AssetRates {
     this.#assets = waysTo(valuation.reportingAsset, listing);
   }
 
-  /** @param references by market */
-  update(references: readonly Reference[]): void {
+  /** @param references by market @param isInDoubt whether a market's price must not count */
+  update(references: readonly Reference[], isInDoubt?: (market: number) => boolean): void {
     for (const { asset, ways } of this.#assets) {
       for (const way of ways) {
+        if (isInDoubt?.(way.market) === true) continue;
         const reference = references[way.market];
         // A dead venue's price goes stale, so it is used only for lack of a better one.
         if (reference.isDegraded && this.#rates[asset] > 0) continue;

@@ -8,7 +8,7 @@ import type { AlertCause } from "./alert-book.ts";
 import { NOTICE_NS } from "./terms-watch.ts";
 
 /**
- * A desk cannot adjust its books for a split, so it takes nothing into one. This warns, and ends the orders that wait at the
+ * A desk takes nothing into a split that is announced, since its strategies' bars are not adjusted. This warns, and ends the orders that wait at the
  * desk for a price. `WindowEnd` closes the positions.
  */
 export class SplitWatch implements DeskObserver {

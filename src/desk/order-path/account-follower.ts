@@ -7,17 +7,20 @@ import type { DeskMarket } from "../model/listing.ts";
 import { closableUnder } from "../model/market-rules.ts";
 import { isSettled } from "../model/order-status.ts";
 import type { Mismatch, Reconciliation } from "../model/reconciliation.ts";
+import { isUsualSplit } from "../model/share-split.ts";
 import type { VenueAccount } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { accountDifferences, isAlike, isRounding, surplusOf } from "../portfolio/account-differences.ts";
 import type { Difference } from "../portfolio/account-differences.ts";
 import { fillKey } from "../portfolio/portfolio.ts";
 import { resolutionOf } from "../portfolio/reconcile.ts";
+import { holdersOf, mayHaveSplit } from "../risk/price-jump.ts";
 import { sharesCoins } from "../risk/risk-desk.ts";
 import type { AccountSyncOptions } from "./account-sync-options.ts";
 import { OthersOrders, unavailableLots } from "./others-orders.ts";
 import { coinsBeyond, lostThrough } from "./own-lots.ts";
 import type { SeenAccount } from "./path-memory.ts";
+import { isOfShares, shareChangeOf } from "./share-changes.ts";
 import type { VenueCharges } from "./venue-charges.ts";
 
 /** An exchange's lists may be this late, so each request for fills overlaps the last. */
@@ -41,6 +44,8 @@ const QUERIES_NS = 6 * NS_PER_SECOND;
 export class AccountFollower {
   /** The differences that block entries. */
   unexplained: readonly Difference[] = [];
+  /** When the last account was read whose holdings have been compared. */
+  comparedNs: Nanos = -Infinity;
   readonly #venue: number;
   readonly #seen: SeenAccount;
   readonly #charges: VenueCharges;
@@ -90,6 +95,22 @@ export class AccountFollower {
   /** Whether the desk has just started or stalled, and loses nothing by waiting for the account's fills. */
   get awaitsAccount(): boolean {
     return !this.#options.risk.desk.arePositionsKnown[this.#venue] && !this.#isAccountLate;
+  }
+
+  /** What the last comparison has found, confirmed or not. */
+  get differences(): readonly Difference[] {
+    return this.#suspected;
+  }
+
+  /** Takes the account's number of a market's shares, which have split. They are no deposit. */
+  takeShares(market: number): void {
+    const { desk } = this.#options.risk;
+    const isOther = (each: Difference): boolean => !isOfShares(desk, market, each);
+    for (const each of this.#suspected) if (!isOther(each) && each.kind === "balanceDiffers") this.#take(each);
+    this.#suspected = this.#suspected.filter(isOther);
+    this.unexplained = this.unexplained.filter(isOther);
+    desk.missingLots[market] = 0;
+    this.#askNs = this.#options.host.nowNs;
   }
 
   /** Has the next comparisons book whatever differs. */
@@ -206,6 +227,7 @@ export class AccountFollower {
   #compareHoldings(account: VenueAccount): readonly Difference[] {
     const { portfolio, host, risk } = this.#options;
     const all = accountDifferences(portfolio, account);
+    this.comparedNs = account.asOfNs;
     for (const each of all) if (isRounding(each)) this.#take(each);
     const isOpening = !this.#seen.isOpen;
     if (isOpening)
@@ -219,7 +241,7 @@ export class AccountFollower {
     const isKnown = (one: Difference): boolean => this.#suspected.some((other) => subjectOf(one) === subjectOf(other));
     if (found.length === 0 || !found.every(isKnown)) this.#suspectedNs = account.asOfNs;
     const isConfirmed = account.asOfNs - this.#suspectedNs >= CONFIRM_NS;
-    const isBooked = isConfirmed && found.every((each) => this.#mayBook(each, account));
+    const isBooked = isConfirmed && !this.#mayBeSplit(found) && found.every((each) => this.#mayBook(each, account));
     if (isBooked) this.#book(found, account);
     this.#suspected = isBooked ? [] : found;
     if (this.#suspected.length === 0) this.#acceptsUntilNs = -Infinity;
@@ -245,6 +267,17 @@ export class AccountFollower {
     const { lost, isUndecided } = this.#others.judge(own, asOfNs);
     for (const coins of lost) inner.handOver(coins);
     if (isUndecided) this.#askNs = host.nowNs;
+  }
+
+  /** An account may show a split before the price does. Booked as a deposit, it would leave nothing to tell that price by. */
+  #mayBeSplit(found: readonly Difference[]): boolean {
+    const { risk, host } = this.#options;
+    return this.#markets.some(({ number }) => {
+      if (risk.desk.rules[number]?.maySplit !== true || holdersOf(risk.desk, number).length === 0) return false;
+      const change = shareChangeOf(risk.desk, number, found);
+      if (change === undefined) return false;
+      return mayHaveSplit(risk.desk, number) || (isUsualSplit(change) && host.nowNs >= this.#acceptsUntilNs);
+    });
   }
 
   #mayBook(difference: Difference, account: VenueAccount): boolean {

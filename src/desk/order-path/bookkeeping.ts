@@ -1,7 +1,7 @@
 import { Listeners } from "../../core/listeners.ts";
 import { type Lots, type Nanos, NS_PER_SECOND, type Ticks } from "../../core/units.ts";
 import type { Orders } from "../execution/orders.ts";
-import type { Transfer } from "../model/entries/ensemble-entry.ts";
+import { partiesOf, type Transfer } from "../model/entries/ensemble-entry.ts";
 import type { ChargeEntry, FeeInKind, FundingOffset, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
@@ -134,11 +134,10 @@ export class Bookkeeping {
     const { risk, portfolio } = this.#options;
     portfolio.transfer(transfer);
     this.history.onTransfer(transfer, atNs);
-    risk.desk.exposure.hold(transfer.buyer, transfer.market, transfer.qtyLots);
-    if (transfer.cause === "holds") return this.#tell(transfer.buyer, transfer);
-    risk.desk.exposure.hold(transfer.seller, transfer.market, 0 - transfer.qtyLots);
-    this.#tell(transfer.buyer, transfer);
-    this.#tell(transfer.seller, transfer);
+    const { buyer, market, qtyLots } = transfer;
+    const parties = partiesOf(transfer);
+    for (const agent of parties) risk.desk.exposure.hold(agent, market, agent === buyer ? qtyLots : 0 - qtyLots);
+    for (const agent of parties) this.#tell(agent, transfer);
   }
 
   takeFeeInKind(fee: FeeInKind, atNs = this.#options.nowNs()): void {

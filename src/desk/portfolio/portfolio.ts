@@ -169,8 +169,14 @@ export class Portfolio {
   transfer({ market, buyer, seller, qtyLots, priceTicks, fees, cause }: Transfer): void {
     // The owner's coins were nobody's position, so nobody is left short of them.
     if (cause === "holds") return this.#trade(market, buyer, qtyLots, priceTicks);
-    this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
-    this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
+    if (cause === "split") {
+      const addedLots = buyer === HOUSE ? 0 - qtyLots : qtyLots;
+      this.subAccounts[buyer === HOUSE ? seller : buyer].positions[market].split(addedLots);
+      this.positions[market].split(addedLots);
+    } else {
+      this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
+      this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
+    }
     if (fees === undefined) return;
     assert(buyer === HOUSE || seller === HOUSE, "only the house passes fees on");
     const agent = buyer === HOUSE ? seller : buyer;

@@ -1,7 +1,7 @@
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
-import type { Transfer } from "../model/entries/ensemble-entry.ts";
+import { partiesOf, type Transfer } from "../model/entries/ensemble-entry.ts";
 import type { FeeInKind, PastHoldingsEntry, TradesEntry } from "../model/entries/portfolio-entry.ts";
 import type { FundingShare } from "../model/funding.ts";
 import { HOUSE } from "../model/roster.ts";
@@ -69,10 +69,9 @@ export class PositionHistory {
   }
 
   onTransfer(transfer: Transfer, bookedNs: Nanos): void {
-    const { buyer, seller, qtyLots, cause } = transfer;
+    const { buyer, qtyLots } = transfer;
     const deal = this.#dealOf(transfer, bookedNs);
-    this.#add(buyer, qtyLots, deal);
-    if (cause !== "holds") this.#add(seller, 0 - qtyLots, deal);
+    for (const agent of partiesOf(transfer)) this.#add(agent, agent === buyer ? qtyLots : 0 - qtyLots, deal);
   }
 
   onFeeInKind({ agent, market, lots, priceTicks }: FeeInKind, bookedNs: Nanos): void {
@@ -107,6 +106,7 @@ export class PositionHistory {
     const last = this.#lastDeals[market];
     if (last === undefined) return own;
     if (cause === "dust") return { ...own, atNs: last.atNs, tradeId: last.tradeId, isCrumb: true };
+    if (cause === "split") return { ...own, isCrumb: true };
     if (cause !== "outside") return own;
     return { ...own, atNs: last.atNs, feeUnitsPerLot: last.priceTicks === priceTicks ? last.feeUnitsPerLot : 0 };
   }

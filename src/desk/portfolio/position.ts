@@ -40,6 +40,15 @@ export class Position {
     this.cashUnits -= BigInt(lots) * unitsOfLot;
   }
 
+  /** A split adds or takes so many lots, and leaves the cost as it is. Its purchases count as one from then on. */
+  split(addedLots: Lots): void {
+    const lots = this.lots + addedLots;
+    if (lots * this.lots <= 0) return this.trade(addedLots, 0);
+    const { realizedUnits, costUnits } = this.fifo;
+    this.fifo.restore(lots, { realizedUnits, parts: [[Math.abs(lots), costUnits]] });
+    this.average.lots = lots;
+  }
+
   get hasTraded(): boolean {
     return this.lots !== 0 || this.cashUnits !== 0n;
   }

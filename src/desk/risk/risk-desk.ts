@@ -5,6 +5,7 @@ import type { MarketRules } from "../model/market-rules.ts";
 import { unknownReference } from "../model/reference.ts";
 import type { Reference } from "../model/reference.ts";
 import type { Roster } from "../model/roster.ts";
+import type { SplitRatio } from "../model/share-split.ts";
 import type { TradingState } from "../model/trading-state.ts";
 import { VenueHealth } from "../model/venue-health.ts";
 import { EquityWatch } from "./equity-watch.ts";
@@ -83,6 +84,10 @@ export interface RiskDesk {
   readonly rules: (MarketRules | undefined)[];
   /** By market at a real exchange: the price at which a holding counts while it has no quotes. Otherwise 0. */
   readonly lastPrices: Ticks[];
+  /** By market: a split that the account and the price both show, until it is booked. */
+  readonly splits: Map<number, SplitRatio>;
+  /** The markets whose account has just shown that a jump of their price was no split. */
+  readonly realJumps: Set<number>;
   /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
   /** Whether agents may sell coins of a real spot account that they have not bought. Left out, they may only in a pool. */
@@ -153,6 +158,8 @@ export function openRiskDesk({
     holdsExits: scopes.all.map(() => true),
     rules: listing.markets.map(() => undefined),
     lastPrices: listing.markets.map(() => 0),
+    splits: new Map(),
+    realJumps: new Set(),
     missingLots: listing.markets.map(() => 0),
     sellsHoldings,
     sharesAccount,

@@ -162,6 +162,15 @@ export class PositionChanges {
     const sign = fill.side === "buy" ? 1 : -1;
     const isExit = basis.lots * sign < 0;
     const filledLots = Math.round(fill.qty / lot);
+    if (cause === "split") {
+      // The same cost and fees are now those of other lots.
+      const factor = (basis.lots + sign * filledLots) / basis.lots;
+      basis.lots += sign * filledLots;
+      if (factor <= 0) return;
+      basis.price /= factor;
+      entryFees[key] = (entryFees[key] ?? 0) / factor + fill.fee / (Math.abs(basis.lots) * lot);
+      return;
+    }
     const lots = isExit ? Math.min(filledLots, Math.abs(basis.lots)) : filledLots;
     const [qty, heldQty, fee] = [lots * lot, Math.abs(basis.lots) * lot, (fill.fee * lots) / filledLots];
     const entryFee = entryFees[key] ?? 0;

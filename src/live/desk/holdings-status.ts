@@ -6,6 +6,8 @@ import type { AgentLoss } from "../../desk/order-path/own-lots.ts";
 import { lossesByAgent, lostThrough } from "../../desk/order-path/own-lots.ts";
 import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
+import { splitText } from "../../desk/model/share-split.ts";
+import { isOfShares } from "../../desk/order-path/share-changes.ts";
 import type { Desk } from "../../trading/desk.ts";
 
 /** An agent's position and its exits, in decimal text. */
@@ -103,7 +105,11 @@ export function differencesOf(desk: Desk): readonly DifferenceStatus[] {
   return [...path.accounts.followers].flatMap(([venue, { unexplained }]) =>
     unexplained.map((each) => {
       const losses = lostThrough(path.risk.desk, venue, each).flatMap((lost) => lossesByAgent(path.risk.desk, lost));
-      const effects = losses.length > 0 && { ifAccepted: losses.map((loss) => lossText(desk, loss)) };
+      const splits = [...path.risk.desk.splits]
+        .filter(([market]) => markets[market].venue === venue && isOfShares(path.risk.desk, market, each))
+        .map(([, ratio]) => `books ${splitText(ratio)}, and restates the position, its cost and its exits`);
+      const ifAccepted = splits.length > 0 ? splits : losses.map((loss) => lossText(desk, loss));
+      const effects = ifAccepted.length > 0 && { ifAccepted };
       if (each.kind === "positionDiffers") {
         const { symbol, lot } = markets[each.market].listed.instrument;
         return {

@@ -100,6 +100,7 @@ export class ExchangeLine {
       filters: facts.instruments,
       isShared: spec.isShared,
       takesLateOrders: connector.refusesLateOrders !== true,
+      isBroker: connector.refusesLateOrders !== true && (spec.brokerFile ?? spec.fix) !== undefined,
       log: (text) => this.#log(text),
     });
     const tell = (message: LineMessage): void => {

@@ -41,6 +41,8 @@ export interface ExchangeTermsOptions {
   readonly isShared?: boolean | undefined;
   /** See `MarketRules`. */
   readonly takesLateOrders?: boolean | undefined;
+  /** Whether it is a broker, which may list shares. */
+  readonly isBroker?: boolean | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -102,9 +104,11 @@ export class ExchangeTerms {
   get rules(): MarketRules[] {
     return [...this.markets].flatMap(([symbol, { number }]) => {
       const filters = this.#filters.get(symbol);
-      const { listing, takesLateOrders = false } = this.options;
+      const { listing, takesLateOrders = false, isBroker = false } = this.options;
       if (filters === undefined) return [];
-      return [{ ...rulesOf(listing, number, filters), ...(takesLateOrders && { takesLateOrders }) }];
+      const maySplit = isBroker && Number(filters.multiplier ?? 1) === 1;
+      const ofBroker = { ...(takesLateOrders && { takesLateOrders }), ...(maySplit && { maySplit }) };
+      return [{ ...rulesOf(listing, number, filters), ...ofBroker }];
     });
   }
 

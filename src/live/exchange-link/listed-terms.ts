@@ -31,7 +31,9 @@ export function withBrokerTerms(
   listed: InstrumentDescription,
 ): InstrumentDescription {
   const isOtherZone = stated?.timeZone !== undefined && stated.timeZone !== listed.timeZone;
-  return withOpening({ ...(isOtherZone ? listed.fees && { fees: listed.fees } : listed), ...stated });
+  const { fees, splits } = listed;
+  const withoutHours = { ...(fees && { fees }), ...(splits && { splits }) };
+  return withOpening({ ...(isOtherZone ? withoutHours : listed), ...stated });
 }
 
 /** Adds the rules of the time zones that exchanges have named. */

@@ -70,6 +70,7 @@ export const instrumentAnswer = strictFields({
   dayEnds: z.unknown().optional(),
   holidays: z.unknown().optional(),
   fees: z.unknown().optional(),
+  splits: z.unknown().optional(),
 }).nullish();
 
 export const quoteAnswer = z

@@ -64,10 +64,10 @@ export function defineBroker(open: OpenBroker): OpenBroker {
   return open;
 }
 
-/** Hours and fees have the fields of a backtest's instruments file. */
+/** Hours, fees and splits have the fields of a backtest's instruments file. */
 export interface BrokerInstrument extends Pick<
   InstrumentDescription,
-  "calendar" | "timeZone" | "opens" | "breakFrom" | "dayEnds" | "holidays" | "fees"
+  "calendar" | "timeZone" | "opens" | "breakFrom" | "dayEnds" | "holidays" | "fees" | "splits"
 > {
   /** Of its prices, such as USD. */
   readonly currency: string;

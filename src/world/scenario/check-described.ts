@@ -57,7 +57,7 @@ export function describedWarnings({ instruments: layers = [], venues, agents }: 
     ...(unused.length === 0 ? [] : [`${namesText(unused)}: described, but not traded here`]),
     ...about(
       ({ splits }) => splits !== undefined,
-      "only a backtest applies splits; a desk closes its positions before each",
+      "a desk closes its positions before each split, and does not adjust its bars",
     ),
     ...BACKTESTS_ONLY.flatMap((field) =>
       about((each) => each[field] !== undefined, `only a backtest applies ${field}`),

@@ -1,3 +1,4 @@
+import { mayHaveSplit } from "../price-jump.ts";
 import { allowReducing } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
@@ -10,7 +11,8 @@ export const reconciling: RiskCheck = {
   reason: "reconciling",
   sparesHedges: true,
   lotsAllowed(request, desk) {
-    const { venue } = request.market;
+    const { venue, number } = request.market;
+    if (mayHaveSplit(desk, number)) return allow(request, 0, { limit: 0, found: request.lots });
     if (!desk.isReconciling[venue] && !desk.health[venue].hasUnknownPast) return request.lots;
     return desk.arePositionsKnown[venue]
       ? allowReducing(request, desk)

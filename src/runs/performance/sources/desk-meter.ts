@@ -140,7 +140,7 @@ export class DeskMeter implements DeskObserver {
     const meter = this.#meters[fill.market];
     const lots = fill.side === Side.buy ? fill.qtyLots : 0 - fill.qtyLots;
     // Any other cause is a transfer, which leaves the desk's position as it is.
-    if (cause === "fee" || cause === "holds") meter.hold(this.#nowNs, lots, priceTicks);
+    if (cause === "fee" || cause === "holds" || cause === "split") meter.hold(this.#nowNs, lots, priceTicks);
     else if (cause === undefined) {
       const isPassive = fill.liquidity === "maker";
       const feeUnits = sumOfFees(fill, (fee) => this.#worth(fee.feeAsset, fee.feeUnits));
