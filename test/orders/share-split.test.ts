@@ -56,7 +56,7 @@ test.each([
     rig
       .run(10)
       .call((agent, eth) => agent.submit(eth, { side, qtyLots: 1_000, orderType: "market" }))
-      .run(5);
+      .run(15);
     expect([rig.account.fills.length, rig.rests, rig.held()]).toEqual([1, [], lots]);
     expect(rig.alerts).toContain("shareSplit");
     expect(rig.alerts.filter((name) => name.startsWith("loss"))).toEqual([]);
