@@ -8,6 +8,7 @@ const PLAIN_NAMES = new Map(
   Object.entries({
     priceTicks: "price",
     triggerTicks: "triggerPrice",
+    decidedTicks: "decidedPrice",
     trailTicks: "trail",
     stopTicks: "stopPrice",
     profitTicks: "profitPrice",

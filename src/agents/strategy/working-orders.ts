@@ -84,6 +84,8 @@ export interface OwnOrder {
   forCloseMs?: number;
   /** The last close before it was decided on. */
   decidedMs?: number | undefined;
+  /** On a desk, for a market or stop order that may open a position: the market's price when it was decided on. */
+  decidedTicks?: Ticks;
   /** A cancel or a replace that has not been answered. */
   isUnwanted?: boolean;
   change?: { readonly priceTicks: Ticks; readonly qtyLots: Lots } | undefined;

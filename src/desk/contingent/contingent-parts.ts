@@ -1,15 +1,17 @@
-import type { Lots } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import { TimeInForce, isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import { activeLeg, isPartOf, isTakeProfit, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { partialSaleLots } from "../model/dust.ts";
+import { stopEntryTicks } from "../model/going-price.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { IntentTerms } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { reachAt } from "../model/right-of-way.ts";
 import type { PricedSwap, WantedSwap } from "../order-path/pool-swaps.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
+import { type TakingOrder, entryBoundTicks, isWithinReach } from "../risk/exit-price.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
@@ -29,7 +31,9 @@ export function partTerms(order: ContingentOrder, leg: number, lots: Lots, path:
   const timeInForce = isTriggered(order) ? order.timeInForce : undefined;
   const { qtyLotsMax } = portfolio.listing.markets[market].listed.instrument;
   const qtyLots = timeInForce === TimeInForce.FOK ? order.lots : Math.min(lots, qtyLotsMax);
-  const wanted = { agent, market, side, qtyLots, limitTicks };
+  const boundTicks = isExit || limitTicks !== undefined ? undefined : boundOfStopEntry(order, leg, risk.desk);
+  const wanted = { agent, market, side, qtyLots, limitTicks, boundTicks };
+  if (closesOnly(order, wanted, risk.desk)) return closingPart(order, leg, wanted, path);
   const isPricedHere = isWorkedAsSwaps(order, risk.desk) || (isExit && limitTicks === undefined);
   const next = isPricedHere ? pricedPart(order, wanted, path) : wanted;
   if (next === undefined) return undefined;
@@ -37,6 +41,7 @@ export function partTerms(order: ContingentOrder, leg: number, lots: Lots, path:
     side,
     qtyLots: next.qtyLots,
     limitTicks: next.limitTicks,
+    boundTicks,
     handling: order.handling,
     timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
     isExit,
@@ -47,21 +52,48 @@ export function partTerms(order: ContingentOrder, leg: number, lots: Lots, path:
   };
 }
 
-/** Whether a person or a time limit closes a slice whose stop the price has not reached. */
+function boundOfStopEntry(order: ContingentOrder, leg: number, desk: RiskDesk): Ticks | undefined {
+  const { side, triggerTicks = 0 } = order.legs[leg];
+  return entryBoundTicks(desk, { ...order, side }, stopEntryTicks(side, triggerTicks, order.decidedTicks));
+}
+
+/** Whether a stop that would turn a position around must not open the new one, because of a halt or its bound. */
+function closesOnly(order: ContingentOrder, wanted: WantedSwap & TakingOrder, desk: RiskDesk): boolean {
+  const { agent, market, side, limitTicks } = wanted;
+  if (order.isExit || !isTriggered(order) || desk.exposure.closable(agent, market, side) <= 0) return false;
+  const isHalted = desk.scopes.of(market, agent).some(({ number }) => desk.trading[number] === "halted");
+  return isHalted || (limitTicks === undefined && !isWithinReach(desk, wanted));
+}
+
+/** The part of such a stop that closes the position. It leaves like any other stop-loss. */
+function closingPart(
+  order: ContingentOrder,
+  leg: number,
+  wanted: WantedSwap,
+  path: OrderPath,
+): IntentTerms | undefined {
+  const { agent, market, side, limitTicks } = wanted;
+  const qtyLots = Math.min(wanted.qtyLots, path.risk.desk.exposure.closable(agent, market, side));
+  const next = limitTicks === undefined ? path.exits.next({ agent, market, side, qtyLots }) : { qtyLots, limitTicks };
+  const timeInForce = limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC;
+  return next && { side, ...next, timeInForce, isExit: true, label: order.label, part: partOf(order, leg) };
+}
+
+/** Whether a person, a time limit or a plain close offers a slice whose stop the price has not reached. */
 function isUnhurried(order: ContingentOrder, { references }: RiskDesk): boolean {
   const { slice, market } = order;
-  if (slice?.fired !== "operator" && slice?.fired !== "time") return false;
+  if (slice?.fired !== "operator" && slice?.fired !== "time" && slice?.fired !== "close") return false;
   if (slice.stop === undefined) return true;
   const { bidTicks, askTicks } = references[market];
   return activeLeg(order).side === Side.sell ? bidTicks > slice.stop.ticks : askTicks < slice.stop.ticks;
 }
 
-function pricedPart(order: ContingentOrder, wanted: WantedSwap, { exits }: OrderPath): PricedSwap | undefined {
+function pricedPart(order: ContingentOrder, wanted: WantedSwap, { exits, risk }: OrderPath): PricedSwap | undefined {
   if (!order.isExit) {
     const swap = exits.swaps.priced(wanted);
     return exits.swaps.mustWait(wanted, swap) ? undefined : swap;
   }
-  const next = exits.next(wanted);
+  const next = exits.next({ ...wanted, isUrgent: !isUnhurried(order, risk.desk) });
   // A fill-or-kill order keeps its size, even if a pool must then refuse it.
   return next && order.timeInForce === TimeInForce.FOK ? { ...next, qtyLots: wanted.qtyLots } : next;
 }

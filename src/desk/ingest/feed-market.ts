@@ -2,6 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import type { SequenceRule } from "../../model/feed-rules.ts";
 import { Side } from "../../model/side.ts";
 import type { InstrumentStatus, MarketEvent } from "../model/market-event.ts";
+import { hasNarrowSpread } from "../model/going-price.ts";
 import type { Reference } from "../model/reference.ts";
 import type { MarketEventQueue } from "./market-event-queue.ts";
 import type { FeedMessage, FeedStream } from "./feed-message.ts";
@@ -158,6 +159,7 @@ export class FeedMarket {
     reference.bidTicks = bidTicks;
     reference.askTicks = askTicks;
     if (bidTicks > 0 && askTicks > 0) reference.lastMidHalfTicks = bidTicks + askTicks;
+    if (hasNarrowSpread(reference)) reference.narrowMidHalfTicks = bidTicks + askTicks;
     reference.updatedNs = asOfNs;
   }
 }

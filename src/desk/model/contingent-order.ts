@@ -48,6 +48,8 @@ export interface ContingentOrder {
   readonly isExit: boolean;
   /** For the position that a stop entry opens. */
   readonly exits?: Exits | undefined;
+  /** For a stop entry: the market's price when it was placed. */
+  readonly decidedTicks?: Ticks | undefined;
   readonly label?: OrderLabel | undefined;
   /** IOC or FOK for a triggered leg that gets one attempt only. */
   readonly timeInForce?: TimeInForce | undefined;

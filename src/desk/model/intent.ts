@@ -42,7 +42,7 @@ export interface Intent {
   readonly isExit?: boolean | undefined;
   /** Whether it only reduces, and its author sends again what is cut off. It can then close a pair in steps. */
   readonly mayGoInSteps?: boolean | undefined;
-  /** Whether it is what a market order could not fill near the mid. */
+  /** Whether it is the unfilled rest of a market order that only closes. The desk's own orders do not hold it up. */
   readonly isRemainder?: boolean | undefined;
   /** The desk's number of the agent's working order that it is to change, in place of sending another one. */
   readonly replaces?: number | undefined;

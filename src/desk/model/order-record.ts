@@ -20,8 +20,6 @@ export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitT
   readonly reduceOnly: boolean;
   /** The worst price that was reckoned with when it was looked at. */
   readonly worstTicks: Ticks;
-  /** Set for a market order that had a bound of its own. No remainder follows it, since that would reach further. */
-  readonly isBounded?: true | undefined;
   /** The mid at which it was decided on, in half ticks; 0 where there was none. */
   readonly midHalfTicks: number;
   /** Exits for the resulting position. */

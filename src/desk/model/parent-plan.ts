@@ -31,6 +31,8 @@ export interface ParentPlan {
   readonly qtyLots: Lots;
   /** Worst price at which any part may trade; undefined for any price. */
   readonly limitTicks: Ticks | undefined;
+  /** For an entry without a limit: the worst price of all its parts, which counts from the price at its decision. */
+  readonly boundTicks?: Ticks | undefined;
   readonly algorithm: Algorithm;
   /** Whether its parts are to close what the agent holds, and no more. */
   readonly reduceOnly?: boolean | undefined;

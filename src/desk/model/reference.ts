@@ -10,6 +10,8 @@ export interface Reference {
   lastTicks?: Ticks | undefined;
   /** Bid plus ask of the last quote that had both. */
   lastMidHalfTicks?: number;
+  /** Bid plus ask of the last quote with a narrow spread. */
+  narrowMidHalfTicks?: number;
   /** When the best prices were so, by the desk's clock: when it learned of them, less a delay of the feed. -Infinity before that. */
   updatedNs: Nanos;
   /** One standard deviation of a minute's returns, in millionths; undefined before the market is known for long enough. */
@@ -31,6 +33,7 @@ export function unknownReference(): Reference {
     askTicks: 0,
     lastTicks: undefined,
     lastMidHalfTicks: 0,
+    narrowMidHalfTicks: 0,
     updatedNs: -Infinity,
     volatilityMillionths: undefined,
     isDegraded: false,

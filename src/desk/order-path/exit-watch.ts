@@ -4,13 +4,13 @@ import { Side } from "../../model/side.ts";
 import type { ExecutionAlarm } from "../model/alarm.ts";
 import type { Intent } from "../model/intent.ts";
 import { type OrderRecord, quoting } from "../model/order-record.ts";
-import { exitTicks, touchTicks } from "../risk/exit-price.ts";
+import { type TakingOrder, exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { opensHedge } from "../model/order-label.ts";
 import { hasMissed, isExitSwap } from "../model/swap-terms.ts";
 import type { PoolSwaps, PricedSwap, WantedSwap } from "./pool-swaps.ts";
 
-type Exit = Pick<Intent, "agent" | "market" | "side"> & Partial<Pick<Intent, "qtyLots">>;
+type Exit = Omit<TakingOrder, "boundTicks">;
 
 /** Inside the narrowest price band of the exchanges that we connect to. */
 const NARROW_BAND = 0.003;
@@ -55,13 +55,14 @@ export class ExitWatch {
   }
 
   /**
-   * The size and the worst price of the next attempt. Only a pool's may be smaller than the exit.
+   * The size and the worst price of the next attempt. Only a pool's may be smaller than the exit, which is urgent unless it
+   * says otherwise.
    * @param valuedLots those that must be worth an exchange's smallest order at that price; the position if left out
    */
-  next(exit: WantedSwap, valuedLots = Infinity): PricedSwap | undefined {
-    const { agent, market, side, qtyLots } = exit;
+  next(exit: WantedSwap & Pick<Exit, "isUrgent">, valuedLots = Infinity): PricedSwap | undefined {
+    const { agent, market, side, qtyLots, isUrgent = true } = exit;
     if (this.#desk.listing.markets[market].swaps !== undefined) return this.#nextSwap(exit);
-    const limitTicks = this.attempt({ agent, market, side, qtyLots: valuedLots });
+    const limitTicks = this.attempt({ agent, market, side, qtyLots: valuedLots, isUrgent });
     return limitTicks === undefined ? undefined : { qtyLots, limitTicks };
   }
 
@@ -88,7 +89,10 @@ export class ExitWatch {
     const { isAwaited } = this.#desk.health[this.#desk.listing.markets[market].venue];
     if (worstTicks === undefined) this.#fail(exit, isAwaited ? "its exchange does not answer" : `there is no ${name}`);
     else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)
-      this.#fail(exit, `the best ${name} is beyond collarMax`);
+      this.#fail(
+        exit,
+        `the best ${name} is ${exit.isUrgent === true ? "beyond collarMax" : "too far from the market's price"}`,
+      );
     // A venue may have price limits that the desk does not know. The best price is the likeliest to pass them.
     else if (this.#failures.get(this.#keyOf(exit))?.wasRejected !== true) return worstTicks;
     // A real market moves on while the order travels, so the best price is not enough there.

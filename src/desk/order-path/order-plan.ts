@@ -26,7 +26,6 @@ export function planOf(
     qtyLots: decision.lots,
     limitTicks: intent.limitTicks,
     worstTicks: decision.priceTicks,
-    isBounded: intent.boundTicks === undefined ? undefined : true,
     midHalfTicks: intent.basis.midHalfTicks,
     timeInForce: intent.timeInForce ?? TimeInForce.GTC,
     postOnly: intent.postOnly ?? false,

@@ -17,7 +17,7 @@ import { PriceBands } from "../exchange-link/price-bands.ts";
 import type { TallyParts } from "./position-tally.ts";
 import { PositionTally } from "./position-tally.ts";
 
-/** How far beyond the first best price it trades, if the exchange's band allows that. */
+/** How far beyond the best price each order trades, if the exchange's band allows that. */
 const SLIPPAGE = 0.05;
 /** It gives up after so many orders in a row that did not trade. */
 const MISSES_MAX = 5;
@@ -110,12 +110,11 @@ export class PositionCloser {
     const rules = await this.#look();
     if (this.#lotsToClose > 0) {
       // The stop stays until there is a price to trade at. Without reduce-only it must then go first, and may fill meanwhile.
-      const worstTicks = (await this.#bestTicks()) * (1 - Math.sign(this.#leftLots) * SLIPPAGE);
       if (!hasReduceOnly(rules)) {
         await this.#cancelStops();
         this.#leftLots = await persistently(() => this.#tally.heldLots());
       }
-      await this.#trade(rules, Math.round(worstTicks));
+      await this.#trade(rules);
     }
     if (this.#leftLots * this.#keptLots > 0)
       throw new Error("it is a leg of a hedged pair, and stays while the other leg cannot be closed");
@@ -129,7 +128,7 @@ export class PositionCloser {
     this.#isUnprotected = true;
   }
 
-  async #trade(rules: MarketRules, worstTicks: Ticks): Promise<void> {
+  async #trade(rules: MarketRules): Promise<void> {
     const { terms, explain } = this.#parts;
     const market = this.#market;
     const bands = new PriceBands(this.#parts, (_market, side) => this.#feed?.bestTicks(side) ?? 0, this.#parts.spec);
@@ -137,7 +136,9 @@ export class PositionCloser {
     for (let misses = 0; this.#lotsToClose > 0; await sleep(misses * PAUSE_MS)) {
       const sign = Math.sign(this.#leftLots);
       const { tickLotUnits } = this.#listed;
-      const qtyLots = closableUnder(rules, this.#lotsToClose, (await this.#bestTicks()) * tickLotUnits);
+      const bestTicks = await this.#bestTicks();
+      const worstTicks = Math.round(bestTicks * (1 - sign * SLIPPAGE));
+      const qtyLots = closableUnder(rules, this.#lotsToClose, bestTicks * tickLotUnits);
       if (qtyLots === 0) return;
       if (misses === MISSES_MAX) throw new Error(problem);
       // An exchange values a small order at its limit.

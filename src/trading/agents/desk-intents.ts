@@ -3,6 +3,7 @@ import type { AgentSignal } from "../../agents/agent-desk.ts";
 import { stopOf } from "../../desk/model/exits.ts";
 import type { Intent, IntentBasis, IntentTerms } from "../../desk/model/intent.ts";
 import type { Finding, IntentOutcome, RiskVerdict } from "../../desk/model/intent-outcome.ts";
+import { closesAtMarket, entryBoundTicks } from "../../desk/risk/exit-price.ts";
 import type { PositionSize } from "../../desk/risk/sizing/position-size.ts";
 import { sizedLots } from "../../desk/risk/sizing/sized-lots.ts";
 import { Side } from "../../model/side.ts";
@@ -71,6 +72,7 @@ export class DeskIntents {
     const nowNs = this.#dependencies.nowNs();
     // A signal of another market says nothing of the prices of this one.
     const isFromHere = signal !== undefined && signal.market === options.markets[market];
+    const earlierBasis = isFromHere ? signal.basis : this.#judged?.basis;
     // Field by field, so that all intents have the same shape.
     return {
       number: strategies.pathOf(agent).risk.nextIntent(agent),
@@ -79,7 +81,7 @@ export class DeskIntents {
       side: terms.side,
       qtyLots: terms.qtyLots,
       limitTicks: terms.limitTicks,
-      boundTicks: terms.boundTicks,
+      boundTicks: terms.boundTicks ?? (earlierBasis && this.#boundSince(earlierBasis, { ...terms, agent, market })),
       timeInForce: terms.timeInForce,
       postOnly: terms.postOnly,
       reduceOnly: terms.reduceOnly,
@@ -97,8 +99,15 @@ export class DeskIntents {
       expiresNs: signal?.expiresNs ?? nowNs,
       horizonNs: signal?.horizonNs,
       confidence: signal?.confidence,
-      basis: isFromHere ? signal.basis : (this.#judged?.basis ?? feed.basisOf(market)),
+      basis: earlierBasis ?? feed.basisOf(market),
     };
+  }
+
+  /** An entry at the market that follows a signal or a model's answer is bound to the price that those have seen. */
+  #boundSince(basis: IntentBasis, order: IntentTerms & Pick<Intent, "agent" | "market">): Ticks | undefined {
+    const { desk } = this.#dependencies.strategies.pathOf(order.agent).risk;
+    if (order.limitTicks !== undefined || closesAtMarket(desk, order)) return undefined;
+    return entryBoundTicks(desk, order, basis.midHalfTicks / 2);
   }
 
   /** Converts a size to lots for this order. */
