@@ -1,4 +1,5 @@
 import { UserError } from "../core/errors.ts";
+import { nextToRelease } from "../desk/monitor/kill-sources.ts";
 import type { Command } from "../runs/dashboard/protocol.ts";
 import type { DeskView, ScopeName } from "../runs/dashboard/state.ts";
 
@@ -20,7 +21,8 @@ export function checkCommand(desks: readonly DeskView[], command: DeskCommand): 
     const names = namesOf(scopes.filter(({ scope }) => scope === wanted.scope));
     throw new UserError(`${"name" in command ? "name" : wanted.scope}: expected ${names}; found ${wanted.name}`);
   }
-  if (command.kind === "resume" && !kills.some(isWanted)) throw new UserError(`nothing is stopped at ${wanted.name}`);
+  if (command.kind === "resume" && nextToRelease(kills.filter(isWanted), command) === undefined)
+    throw new UserError(`nothing is stopped at ${wanted.name}`);
   return { desk, scope: scopes.findIndex(isWanted) };
 }
 

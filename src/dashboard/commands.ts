@@ -23,7 +23,13 @@ const target = { key, desk: z.string(), scope: z.enum(SCOPE_KINDS), name: z.stri
 const schema: z.ZodType<Command> = z.lazy(() =>
   z.discriminatedUnion("kind", [
     z.strictObject({ kind: z.literal("kill"), ...target, grade: z.enum(KILL_GRADES) }),
-    z.strictObject({ kind: z.literal("resume"), ...target, reason: text }),
+    z.strictObject({
+      kind: z.literal("resume"),
+      ...target,
+      reason: text,
+      grade: z.enum(KILL_GRADES).optional(),
+      by: text.optional(),
+    }),
     z.strictObject({ kind: z.literal("limit"), ...target, limit: text, value: text }),
     z.strictObject({ kind: z.literal("switch"), key, desk: z.string(), strategy: text, to: z.enum(STRATEGY_STATES) }),
     z.strictObject({ kind: z.literal("close"), key, desk: z.string(), agent: text, market: z.int().min(0) }),

@@ -1,8 +1,9 @@
+import { assert } from "../core/assert.ts";
 import { UserError } from "../core/errors.ts";
 import { KILL_GRADES } from "../desk/model/kill-grade.ts";
 import { LIMITS } from "../desk/model/limits.ts";
 import type { Scope } from "../desk/model/scope.ts";
-import { OUTSIDE_HANDS } from "../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS, handOf, nextToRelease } from "../desk/monitor/kill-sources.ts";
 import { DeskAction, deskOperation } from "../model/desk-control.ts";
 import { STRATEGY_STATES } from "../desk/model/strategy-state.ts";
 import type { Command } from "../runs/dashboard/protocol.ts";
@@ -51,11 +52,16 @@ export function planDeskCommand(desks: readonly Desk[], command: DeskCommand): D
       isDone: () => held().some(({ grade, by }) => grade === command.grade && by === OPERATOR),
     };
   }
-  const before = held();
+  const released = nextToRelease(held(), command);
+  assert(released !== undefined, "the command's check has found its kill");
   return {
-    operation: deskOperation(DeskAction.releaseKill, { scope: scope.number }),
+    operation: deskOperation(DeskAction.releaseKill, {
+      scope: scope.number,
+      grade: KILL_GRADES.indexOf(released.grade),
+      item: handOf(released.by),
+    }),
     // A breaker may trip again at once, which is a new kill.
-    isDone: () => !held().some((kill) => before.includes(kill)),
+    isDone: () => !held().includes(released),
   };
 }
 

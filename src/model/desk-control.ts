@@ -15,6 +15,7 @@ export const OperateDeskWord = { kind: 0, action: 4, scope: 5, grade: 6, item: 7
 
 export const DeskAction = {
   engageKill: 1,
+  /** Ends the kill that `engageKill` with the same words would engage, and those like it. */
   releaseKill: 2,
   reconcile: 3,
   switchStrategy: 4,

@@ -43,7 +43,7 @@ function obstacleToClosing(desk: ClosingDesk, { agent, market }: Holder): string
     return "its strategy is in shadow: flatten the agent with the kill switch";
   if (isBeingClosed(desk, { agent, market })) return "the position is being closed already";
   if (scopes.of(market, agent).some(({ number }) => trading[number] === "halted" && holdsExits[number]))
-    return "a halt holds back all orders: release it, or flatten with the kill switch";
+    return "kill --all-orders holds back all orders: release it, or flatten with the kill switch";
   return references[market][lots > 0 ? "bidTicks" : "askTicks"] === 0
     ? `${symbol} has no price to close at`
     : undefined;

@@ -4,14 +4,8 @@ import { LOSS_KINDS } from "../desk/model/limits.ts";
 import type { DeskMarket } from "../desk/model/listing.ts";
 import { splitText } from "../desk/model/share-split.ts";
 import type { Scope } from "../desk/model/scope.ts";
-import {
-  FAILING_JOURNAL,
-  HALTING_VENUE,
-  type Kill,
-  SHUTDOWN,
-  isAutomatic,
-  isPassing,
-} from "../desk/monitor/kill-switch.ts";
+import { FAILING_JOURNAL, SHUTDOWN, isAutomatic, isPassing } from "../desk/monitor/kill-sources.ts";
+import type { Kill } from "../desk/monitor/kill-switch.ts";
 import { scopeText } from "../desk/monitor/scope-text.ts";
 import { VOLATILITY_HALT } from "../desk/monitor/volatility-halts.ts";
 import { unavailableLots } from "../desk/order-path/others-orders.ts";
@@ -44,7 +38,10 @@ type NamedKill = Pick<Kill, "grade" | "by"> & { readonly scope: Pick<Scope, "kin
 export function killBlock(kill: NamedKill, { endsByItself }: { readonly endsByItself: boolean }): Block {
   const { scope, grade, by } = kill;
   const name = nameOfKill(kill, endsByItself);
-  const args = scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name];
+  const args = [
+    ...(grade === "halt" ? [] : ["--grade", grade]),
+    ...(scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name]),
+  ];
   const detail = name === "guardTripped" ? `${grade} by ${by}` : name === "killed" ? grade : undefined;
   return blockOf(name, blockSubjectOf(scope), { detail, args });
 }
@@ -55,7 +52,7 @@ function nameOfKill(kill: NamedKill, endsByItself: boolean): BlockName {
   if (isPassing(kill)) return "faultRepeats";
   if (by === SHUTDOWN) return "shutdown";
   if (by === VOLATILITY_HALT) return "volatilityHalt";
-  return isAutomatic(by) || by === HALTING_VENUE ? "guardTripped" : "killed";
+  return isAutomatic(by) ? "guardTripped" : "killed";
 }
 
 export function blockSubjectOf(scope: NamedKill["scope"]): string {

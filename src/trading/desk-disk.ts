@@ -1,5 +1,5 @@
 import type { Nanos } from "../core/units.ts";
-import { FAILING_JOURNAL } from "../desk/monitor/kill-switch.ts";
+import { FAILING_JOURNAL } from "../desk/monitor/kill-sources.ts";
 import type { ActorContext } from "../kernel/actor.ts";
 import { JournalWord } from "../model/desk-control.ts";
 import { RecordKind } from "../model/record.ts";

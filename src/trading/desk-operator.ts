@@ -1,6 +1,6 @@
 import { LIMITS } from "../desk/model/limits.ts";
 import { KILL_GRADES } from "../desk/model/kill-grade.ts";
-import { OUTSIDE_HANDS } from "../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS } from "../desk/monitor/kill-sources.ts";
 import type { Scope } from "../desk/model/scope.ts";
 import { STRATEGY_STATES } from "../desk/model/strategy-state.ts";
 import type { ActorContext } from "../kernel/actor.ts";
@@ -55,7 +55,10 @@ export class DeskOperator {
         break;
       }
       case DeskAction.releaseKill:
-        kill.release(scope);
+        kill.releaseLike(scope, {
+          grade: KILL_GRADES[words[at + OperateDeskWord.grade]],
+          by: OUTSIDE_HANDS[words[at + OperateDeskWord.item]],
+        });
         break;
       case DeskAction.endShutdown:
         kill.endShutdown(scope);

@@ -1,5 +1,5 @@
 import type { Block, BlockName } from "../desk/model/block-kinds.ts";
-import { SHUTDOWN } from "../desk/monitor/kill-switch.ts";
+import { SHUTDOWN } from "../desk/monitor/kill-sources.ts";
 import { marketText } from "../desk/monitor/market-text.ts";
 import type { Desk } from "./desk.ts";
 import { blockSubjectOf } from "./desk-blocks.ts";

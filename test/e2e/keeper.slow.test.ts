@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 
-import { WATCHER } from "../../src/desk/monitor/kill-switch.ts";
+import { WATCHER } from "../../src/desk/monitor/kill-sources.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
 import { KillLatch } from "../../src/live/desk/kill-latch.ts";

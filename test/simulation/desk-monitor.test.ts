@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../../src/core/units.ts";
 import type { AlertName } from "../../src/desk/monitor/alert-kinds.ts";
-import { FAILING_JOURNAL } from "../../src/desk/monitor/kill-switch.ts";
+import { FAILING_JOURNAL } from "../../src/desk/monitor/kill-sources.ts";
 import type { Kill } from "../../src/desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../src/desk/monitor/volatility-halts.ts";
 import { rowsOf } from "../../src/desk/risk/scope.ts";

@@ -92,7 +92,13 @@ function rungsOf({ run, now, desk, market }: Flight): Rung[] {
     levels.map(([ticks, lots], depth) => {
       let ownLots = 0;
       for (const order of desk?.orders ?? [])
-        if (order.priceTicks === ticks && order.market === market && order.side === side && !order.isStop)
+        if (
+          order.priceTicks === ticks &&
+          order.market === market &&
+          order.side === side &&
+          !order.isStop &&
+          !order.isAtDesk
+        )
           ownLots += order.openLots;
       return {
         side,

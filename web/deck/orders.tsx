@@ -67,7 +67,13 @@ const WorkingOrders = liveTable<OrderView>({
     ...ORDER_COLUMNS,
     ["Open", 15, ({ market, openLots }, { run }) => [[quantityText(run, market, openLots), PENS.figures]]],
     ["Filled", 15, ({ market, filledLots }, { run }) => [[quantityText(run, market, filledLots), PENS.figures]]],
-    ["Age", 15, ({ sentNs }, { now }) => [[durationText(sentNs === null ? null : now.timeNs - sentNs), PENS.figures]]],
+    [
+      "Age",
+      15,
+      ({ sentNs, isAtDesk }, { now }) => [
+        [isAtDesk ? "at desk" : durationText(sentNs === null ? null : now.timeNs - sentNs), PENS.figures],
+      ],
+    ],
   ],
 });
 

@@ -12,7 +12,8 @@ import { OctagonX } from "lucide-react";
 export function KillSwitch({ desk }: { desk: DeskView }): ReactNode {
   const [isOpen, setOpen] = useState(false);
   useKeys({ "shift+k": () => setOpen(true) });
-  const whole = desk.kills.find(({ scope }) => scope === "portfolio");
+  const ofAll = desk.kills.filter(({ scope }) => scope === "portfolio");
+  const whole = ofAll.find(({ grade }) => grade !== "reduceOnly") ?? ofAll.at(0);
   return (
     <>
       <button className="kill row" onClick={() => setOpen(true)}>
@@ -33,7 +34,7 @@ export function KillSwitch({ desk }: { desk: DeskView }): ReactNode {
 
 const EFFECTS: Readonly<Record<KillGrade, string>> = {
   reduceOnly: "Positions may only get smaller",
-  halt: "Cancels orders, keeps positions",
+  halt: "Cancels orders, keeps positions and stops",
   flatten: "Cancels orders, closes positions",
 };
 
@@ -104,10 +105,19 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
         )}
         {desk.kills.map((kill) => (
           <Engaged
-            key={scopeText(kill)}
+            key={`${scopeText(kill)} ${kill.grade} ${kill.by}`}
             kill={kill}
+            isAlone={desk.kills.length === 1}
             onRelease={(reason) =>
-              send({ kind: "resume", desk: desk.name, scope: kill.scope, name: kill.name, reason })
+              send({
+                kind: "resume",
+                desk: desk.name,
+                scope: kill.scope,
+                name: kill.name,
+                grade: kill.grade,
+                by: kill.by,
+                reason,
+              })
             }
           />
         ))}
@@ -116,7 +126,15 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
   );
 }
 
-function Engaged({ kill, onRelease }: { kill: KillView; onRelease: (reason: string) => void }): ReactNode {
+function Engaged({
+  kill,
+  isAlone,
+  onRelease,
+}: {
+  kill: KillView;
+  isAlone: boolean;
+  onRelease: (reason: string) => void;
+}): ReactNode {
   const [reason, setReason] = useState<string>();
   return (
     <>
@@ -133,7 +151,11 @@ function Engaged({ kill, onRelease }: { kill: KillView; onRelease: (reason: stri
             onRelease(reason);
           }}
         >
-          <p>Agents will send orders again at once ({scopeText(kill)}).</p>
+          <p>
+            {isAlone
+              ? `Agents will send orders again at once (${scopeText(kill)}).`
+              : "Only this kill ends. The others still hold."}
+          </p>
           <label className="field">
             Reason
             <input type="text" autoFocus value={reason} onChange={({ target }) => setReason(target.value)} />

@@ -40,15 +40,19 @@ export function termsAtClose(scene: Scene, own: OwnOrder, closeMs: number): Part
   return { forCloseMs: closeMs, leavesLots: qtyLots, order: { ...own.order, qtyLots } };
 }
 
-/** On a desk, once its time has come. After a missed close a way out is still wanted, but an entry at another price is not. */
+/** What becomes of a held order on a desk. After a missed close a way out is still wanted, but an entry at another price is not. */
 export function fateAtClose(
   scene: DeskScene,
   own: OwnOrder,
-  { lateMs }: Closing,
-): "send" | "halted" | "sendLate" | "missed" {
+  { sendMs, lateMs }: Closing,
+): "wait" | "send" | "halted" | "sendLate" | "missed" {
+  const { store, host } = scene;
+  const { market, id, phase } = own;
   const isWayOut = own.order.reduceOnly === true || reduces(scene, own);
-  if (unixMsOf(scene.host) >= lateMs) return isWayOut ? "sendLate" : "missed";
-  return !isWayOut && scene.store.endsPurchase(own.market, own.id) ? "halted" : "send";
+  if (phase.kind === "awaitingClose" && phase.sinceMs <= store.haltedMs(market)) return "halted";
+  if (unixMsOf(host) >= lateMs) return isWayOut ? "sendLate" : "missed";
+  if (!isWayOut && store.endsPurchase(market, id)) return "halted";
+  return unixMsOf(host) < sendMs ? "wait" : "send";
 }
 
 export function salesFirst(orders: readonly OwnOrder[]): OwnOrder[] {

@@ -1,10 +1,13 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { BLOCK_KINDS } from "../../desk/model/block-kinds.ts";
+import type { KillGrade } from "../../desk/model/kill-grade.ts";
+import { isPassing, nextToRelease } from "../../desk/monitor/kill-sources.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
-import { KillLatch } from "../../live/desk/kill-latch.ts";
+import { KillLatch, isAt } from "../../live/desk/kill-latch.ts";
+import { killBlock } from "../../trading/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
 import { scopeName } from "./kill-command.ts";
 import { PATIENCE_MS } from "./status-command.ts";
@@ -13,46 +16,54 @@ import { askPeer } from "../../live/standby/pair/ask-peer.ts";
 import { blockLines } from "./status-text.ts";
 
 export interface ResumeCommandOptions {
+  readonly grade?: KillGrade | undefined;
   readonly scope: ScopeKind;
   readonly of?: string | undefined;
   readonly desk?: string | undefined;
   readonly json?: boolean | undefined;
 }
 
-/** `tradeswarm resume` @returns 0, or 1 when nothing was stopped there */
+/** `tradeswarm resume` ends one kill. @returns 0, or 1 when there was no such kill */
 export async function resumeCommand(options: ResumeCommandOptions): Promise<number> {
   const terminal = createTerminal({});
   const folder = findDesk(options.desk);
   const latch = new KillLatch(folder);
-  const scope = { scope: options.scope, name: scopeName(options) };
-  const isHere = (kill: { readonly scope: ScopeKind; readonly name: string }): boolean =>
-    kill.scope === scope.scope && kill.name === scope.name;
-  const ended = latch.read().filter(isHere).length;
-  const answer = await requestDesk(folder, { ask: "resume", ...scope }, { patienceMs: PATIENCE_MS });
+  const wanted = { scope: options.scope, name: scopeName(options), grade: options.grade };
+  const latched = latch.read();
+  const answer = await requestDesk(folder, { ask: "resume", ...wanted }, { patienceMs: PATIENCE_MS });
   if (answer === "hangs") throw new UserError("the desk hangs: end its process before anything is resumed");
-  // Without a desk that runs, the latch is all that there is.
+  if (answer !== "absent" && "problem" in answer) throw new UserError(answer.problem);
+  // The desk answers before it acts, so its status still has the kill.
+  const { blocks = [], kills = [] }: Partial<DeskStatus> = answer === "absent" ? {} : answer.status;
+  const ended = nextToRelease(
+    [...kills, ...latched].filter((kill) => isAt(wanted, kill)),
+    wanted,
+  );
   if (answer === "absent") {
     const { leader } = await askPeer(folder);
     if (leader !== undefined) throw new UserError(`${leader} leads this desk: resume it there`);
-    latch.release(scope);
-    latch.settle(scope);
-  } else if ("problem" in answer) throw new UserError(answer.problem);
-  const left = latch.read();
-  if (options.json === true) terminal.outJson({ ended, left });
-  else {
-    const what =
-      ended === 0
-        ? `nothing was stopped at ${scopeText({ kind: options.scope, name: scope.name })}`
-        : `${ended} released`;
-    const held = left.map(({ grade, scope: kind, name }) => `${grade} ${scopeText({ kind, name })}`);
-    terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(", ")}`);
-    const { blocks = [], kills = [] }: Partial<DeskStatus> = answer === "absent" ? {} : answer.status;
-    for (const { open } of kills.filter((kill) => isHere(kill) && kill.grade === "flatten" && kill.open.length > 0))
-      terminal.log(`this calls the flatten off: the desk keeps ${open.join(", ")}`);
-    const unaffected = blocks.filter(
-      ({ name, waitsFor }) => waitsFor !== "nextOrder" && !BLOCK_KINDS[name].denials.includes("tradingHalted"),
-    );
-    for (const line of blockLines(unaffected, options.desk)) terminal.log(line);
+    if (ended !== undefined) latch.settle(ended);
   }
-  return ended === 0 ? ExitCode.failed : ExitCode.ok;
+  const left = latch.read();
+  const exitCode = ended === undefined ? ExitCode.failed : ExitCode.ok;
+  if (options.json === true) {
+    terminal.outJson({ ended: Number(ended !== undefined), left });
+    return exitCode;
+  }
+
+  const where = scopeText({ kind: wanted.scope, name: wanted.name });
+  const none = wanted.grade === undefined ? "nothing was stopped" : `there is no kill of the grade ${wanted.grade}`;
+  const what = ended === undefined ? `${none} at ${where}` : `1 released: ${ended.grade} ${where}`;
+  const held = left.map(({ grade, scope: kind, name }) => `${grade} ${scopeText({ kind, name })}`);
+  terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(", ")}`);
+  if (ended?.grade === "flatten" && "open" in ended && ended.open.length > 0)
+    terminal.log(`this calls the flatten off: the desk keeps ${ended.open.join(", ")}`);
+  const ofKills = left.map((kill) =>
+    killBlock({ ...kill, scope: { kind: kill.scope, name: kill.name } }, { endsByItself: isPassing(kill) }),
+  );
+  const others = blocks.filter(
+    ({ name, waitsFor }) => waitsFor !== "nextOrder" && !BLOCK_KINDS[name].denials.includes("tradingHalted"),
+  );
+  for (const line of blockLines([...ofKills, ...others], options.desk)) terminal.log(line);
+  return exitCode;
 }

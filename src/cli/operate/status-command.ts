@@ -1,5 +1,5 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { isPassing } from "../../desk/monitor/kill-switch.ts";
+import { isPassing } from "../../desk/monitor/kill-sources.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";

@@ -6,7 +6,7 @@ import { modelLines } from "../../runs/report/decision-rows.ts";
 import { feedRows } from "../../runs/report/feed-rows.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { DeskStatus, KillProgress } from "../../live/desk/desk-status.ts";
-import { differenceText, holdingText } from "../../live/desk/holdings-status.ts";
+import { differenceText, holdingText, waitingText } from "../../live/desk/holdings-status.ts";
 import { limitOrdersText } from "../../live/desk/limit-orders-status.ts";
 import { styled } from "../shell/terminal.ts";
 import { printable } from "../../core/printable.ts";
@@ -90,10 +90,7 @@ function positionLines(status: DeskStatus): string[] {
     ...otherLots,
     ...hedges.map((each) => hedgeStatusText(named(each))),
     ...limitOrders.map((each) => limitOrdersText({ ...named(each), symbol: marketName(each, positions) })),
-    ...waiting.map(
-      (each) =>
-        `${named(each).agent} waits to ${each.side} ${each.qty} ${marketName(each, positions)} at a stop of ${each.triggerPrice}`,
-    ),
+    ...waiting.map((each) => waitingText({ ...named(each), symbol: marketName(each, positions) })),
     ...strategies
       .filter(({ state }) => state === "shadow")
       .map(({ name, profit }) => `${name} would have made ${amountText(profit, status)} ${status.asset} in shadow`),

@@ -4,7 +4,7 @@ import { ExitCode } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { HeartbeatWatch } from "../../desk/monitor/heartbeat-watch.ts";
-import { CHANGED_JOURNAL, WATCHER } from "../../desk/monitor/kill-switch.ts";
+import { CHANGED_JOURNAL, WATCHER } from "../../desk/monitor/kill-sources.ts";
 import { AlertSender } from "../../live/alerts/alert-sender.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { endWriter, mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";

@@ -1,4 +1,4 @@
-import { WATCHER } from "../../desk/monitor/kill-switch.ts";
+import { WATCHER } from "../../desk/monitor/kill-sources.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { hasLostFolder } from "../../live/desk/folder-owner.ts";
 import { findContact } from "../../live/desk/venue-contact.ts";

@@ -204,7 +204,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     .addOption(
       new Option(
         "--grade <grade>",
-        "how far to go: allow only reducing orders, cancel all orders, or also close positions",
+        "how far to go: allow only reducing orders, cancel all orders but exits and hedges, or also close positions",
       )
         .choices(KILL_GRADES)
         .default("halt"),
@@ -219,7 +219,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     .addOption(sharedOption("servedMarket"))
     .option(
       "--all-orders",
-      "at an exchange, also cancel stops and other people's orders; this shuts down a running desk",
+      "at an exchange, also cancel stops and other people's orders; no stop or hedge works until you resume",
     )
     .addOption(json)
     .action(async (options: KillCommandOptions) => {
@@ -228,7 +228,12 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("resume")
-    .description("resume trading on a halted desk, or on part of it")
+    .description("end one kill of a desk, or of a part of it, and say what still holds")
+    .addOption(
+      new Option("--grade <grade>", "the kill to end (default: the halt, else the flatten, else reduceOnly)").choices(
+        KILL_GRADES,
+      ),
+    )
     .addOption(scope)
     .addOption(of)
     .addOption(desk)

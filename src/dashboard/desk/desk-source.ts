@@ -2,10 +2,11 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { errorText, UserError } from "../../core/errors.ts";
+import { areAlike, nextToRelease } from "../../desk/monitor/kill-sources.ts";
 import type { WrittenTape } from "../../backtest/parity/session-tape.ts";
 import type { Update } from "../../runs/dashboard/protocol.ts";
 import { filterHistory, reduce } from "../../runs/dashboard/reduce.ts";
-import type { DashboardState, DeskView, Row, RunStatus } from "../../runs/dashboard/state.ts";
+import type { DashboardState, DeskView, KillView, Row, RunStatus } from "../../runs/dashboard/state.ts";
 import type { ControlRequest } from "../../live/control/control-requests.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
@@ -140,7 +141,7 @@ export class DeskSource implements DashboardSource {
     const request: ControlRequest =
       command.kind === "kill"
         ? { ask: "kill", scope, name, grade: command.grade, by: BY }
-        : { ask: "resume", scope, name };
+        : { ask: "resume", scope, name, grade: command.grade, by: command.by };
     return { perform: () => this.#send(request) };
   }
 
@@ -165,10 +166,11 @@ export class DeskSource implements DashboardSource {
     if (request.ask === "close") return closes !== before.closes;
     if (request.ask === "switch")
       return strategies.some(({ name, state }) => name === request.strategy && state === request.to);
-    const held = kills.filter(
-      ({ scope, name }) => "scope" in request && scope === request.scope && name === request.name,
-    );
-    return request.ask === "kill" ? held.some(({ grade }) => grade === request.grade) : held.length === 0;
+    if (request.ask !== "kill" && request.ask !== "resume") return true;
+    const isHere = ({ scope, name }: KillView): boolean => scope === request.scope && name === request.name;
+    if (request.ask === "kill") return kills.some((kill) => isHere(kill) && kill.grade === request.grade);
+    const released = nextToRelease(before.kills.filter(isHere), request);
+    return released === undefined || !kills.some((kill) => isHere(kill) && areAlike(kill, released));
   }
 
   async #haltAtVenues(): Promise<string> {

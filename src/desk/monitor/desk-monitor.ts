@@ -28,7 +28,7 @@ import type { HealthPolicy } from "./health-policy.ts";
 import { HealthWatch } from "./health-watch.ts";
 import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { KillSwitch } from "./kill-switch.ts";
-import { HALTING_VENUE } from "./kill-switch.ts";
+import { HALTING_VENUE } from "./kill-sources.ts";
 import { Predictions } from "./predictions.ts";
 import { scopeText } from "./scope-text.ts";
 import { Standings } from "./standings.ts";

@@ -28,6 +28,14 @@ export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos, cau
   }
 }
 
+/** Whether there is a position that the desk may close. On a real account the house has the owner's positions, and dust. */
+export function isOpenedByDesk(
+  { exposure, rules }: RiskDesk,
+  { agent, market }: Pick<Intent, "agent" | "market">,
+): boolean {
+  return exposure.held(agent, market) !== 0 && (agent !== HOUSE || rules[market] === undefined);
+}
+
 /** At a pool, an entry that was canceled or has failed stays open until that is final. An exit cannot wait so long. */
 export function awaitsOrders(
   { exposure, listing }: RiskDesk,
@@ -56,11 +64,9 @@ export function closingIntent(
   nowNs: Nanos,
   cause: string,
 ): Intent | undefined {
-  // On a real spot account the house has the owner's coins, and dust.
-  if (agent === HOUSE && risk.desk.rules[market]?.kind === "spot") return undefined;
+  if (!isOpenedByDesk(risk.desk, { agent, market })) return undefined;
   const { lots } = portfolio.subAccounts[agent].positions[market];
   const side = lots > 0 ? Side.sell : Side.buy;
-  if (lots === 0) return undefined;
   const most = Math.min(Math.abs(lots), portfolio.listing.markets[market].listed.instrument.qtyLotsMax);
   const next = exits.next({ agent, market, side, qtyLots: affordableLots(risk.desk, market, agent, side, most) });
   if (next === undefined) return undefined;

@@ -7,7 +7,7 @@ import type { AlertCause } from "./alert-book.ts";
 import type { AlertName } from "./alert-kinds.ts";
 import { isByBreaker } from "./circuit-breakers.ts";
 import type { HealthPolicy } from "./health-policy.ts";
-import { FAILING_JOURNAL, HALTING_VENUE, SHUTDOWN } from "./kill-switch.ts";
+import { FAILING_JOURNAL, HALTING_VENUE, SHUTDOWN } from "./kill-sources.ts";
 import type { KillSwitch } from "./kill-switch.ts";
 import { scopeText } from "./scope-text.ts";
 import { VOLATILITY_HALT } from "./volatility-halts.ts";
@@ -190,7 +190,8 @@ export class HealthWatch {
       const { scope, grade, by, atNs } = kill;
       // A desk that starts finds its last shutdown in the journal, and releases it.
       if (by === SHUTDOWN) continue;
-      const isOver = (): boolean => !this.#kill.engaged.some((other) => other.scope === scope && other.by === by);
+      const isOver = (): boolean =>
+        !this.#kill.engaged.some((other) => other.scope === scope && other.by === by && other.grade === grade);
       const name = isByBreaker(by) ? "breakerTripped" : (ALERT_OF[by] ?? "killEngaged");
       // A harder grade at the same scope is news.
       const subject = `${grade} of ${scopeText(scope)}`;

@@ -5,7 +5,8 @@ import { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { ANN, BEN, CEM, intentOf } from "../../testing/desk/risk-stage.ts";
 import type { Scope } from "../model/scope.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
-import { type KillSwitch, SHUTDOWN } from "./kill-switch.ts";
+import { SHUTDOWN } from "./kill-sources.ts";
+import type { KillSwitch } from "./kill-switch.ts";
 
 /** A desk at calm venues, with an order of each agent resting in market 0 and one of Ann's in market 2. */
 function stage(): { rig: DeskRig; kill: KillSwitch; scope: (kind: ScopeKind, name: string) => Scope } {

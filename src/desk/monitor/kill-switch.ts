@@ -4,64 +4,25 @@ import type { Nanos } from "../../core/units.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
+import type { Holder } from "../order-path/closing-orders.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { Scope } from "../model/scope.ts";
 import { isExitSwap } from "../model/swap-terms.ts";
 import type { TradingState } from "../model/trading-state.ts";
 import { stricter } from "../model/trading-state.ts";
-import { flattenIntents } from "./flatten.ts";
+import { flattenIntents, isOpenedByDesk } from "./flatten.ts";
 import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { KillGrade } from "../model/kill-grade.ts";
-import { openingOrders } from "./resting-risk.ts";
-
-/** The source of a kill when the journal cannot be written. */
-export const FAILING_JOURNAL = "journal";
-
-/** The source of a kill when the desk's heartbeat has stopped. */
-export const WATCHER = "watcher";
-
-/** The source of a kill when the watcher finds that somebody has changed the journal. */
-export const CHANGED_JOURNAL = "a changed journal";
-
-/** The source of a kill when a venue has halted the desk's account. */
-export const HALTING_VENUE = "venue";
-
-/** The source of the halt with which a desk ends. */
-export const SHUTDOWN = "shutdown";
-
-/** Stands for any of the desk's own guards, in a kill that the latch has kept over a restart. */
-export const OWN_GUARD = "the desk";
-
-/**
- * External sources of a kill: an operator, a watchdog process, the latch on disk, left by an earlier epoch that
- * could write nothing else, and an outage of the bus.
- */
-export const OUTSIDE_HANDS = [
-  "operator",
-  WATCHER,
-  FAILING_JOURNAL,
-  "bus",
+import {
+  type KillOrigin,
   SHUTDOWN,
-  OWN_GUARD,
-  CHANGED_JOURNAL,
-] as const;
-
-const AUTOMATIC: ReadonlySet<string> = new Set([...OUTSIDE_HANDS.slice(1), "volatility halt", "full quarantine"]);
-
-/** Whether no person has engaged a kill. Such a halt lets exits through, unless it is the venue's own. */
-export function isAutomatic(by: string): boolean {
-  return AUTOMATIC.has(by) || by.startsWith("circuit breaker: ");
-}
-
-/** Whether a kill is for a fault that passes, after which the desk can go on without a person. */
-export function isPassing({ grade, by }: Pick<Kill, "grade" | "by">): boolean {
-  return grade === "halt" && (by === WATCHER || by === FAILING_JOURNAL);
-}
-
-/** Whether a kill ends the purchases that strategies are still trying. A shutdown or a passing fault only holds them back. */
-export function endsPurchases({ grade, by }: Pick<Kill, "grade" | "by">): boolean {
-  return grade === "flatten" || by === OWN_GUARD || !AUTOMATIC.has(by);
-}
+  areAlike,
+  endsPurchases,
+  isAutomatic,
+  isHaltByPerson,
+  sourceOf,
+} from "./kill-sources.ts";
+import { openingOrders } from "./resting-risk.ts";
 
 export type SwitchEntry = Extract<KillEntry, { kind: "killEngaged" | "killReleased" }>;
 
@@ -74,6 +35,9 @@ export interface Kill {
   /** Orders that were working in the scope when it was engaged, by the desk's number. */
   readonly orders: readonly number[];
 }
+
+/** Cancels the orders that wait at the desk and that a new kill covers. @returns how many there were */
+type WaitingCanceler = (kill: Kill) => number;
 
 /** How far a kill has come. */
 export interface KillStatus {
@@ -93,14 +57,17 @@ const STATE_OF: Readonly<Record<KillGrade, TradingState>> = {
 };
 
 /**
- * Stops trading at a scope. A kill holds across restarts until it is released by name. Where kills overlap, the
- * strictest applies.
+ * Stops trading at a scope. A kill holds across restarts until its own release. Where kills overlap, the strictest
+ * applies.
  */
 export class KillSwitch implements DurableStage {
   readonly #path: OrderPath;
   /** Notified of each kill and release, once it is in the journal. */
   readonly listeners = new Listeners<(entry: SwitchEntry) => void>();
+  readonly waitingCancelers = new Listeners<WaitingCanceler>();
   readonly #write: (entry: SwitchEntry) => void;
+  /** How many orders that waited at the desk each kill of this epoch has canceled. */
+  readonly #canceledAtDesk = new WeakMap<Kill, number>();
   #kills: Kill[] = [];
 
   /** @param write appends to the journal */
@@ -124,12 +91,12 @@ export class KillSwitch implements DurableStage {
   /** Engages a kill, and cancels the orders that its grade covers. */
   engage(scope: Scope, grade: KillGrade, { by, nowNs }: { readonly by: string; readonly nowNs: Nanos }): Kill {
     const { orders } = this.#path.execution;
-    const letsExitsGo = grade === "flatten" || isAutomatic(by);
+    const letsExitsGo = !holdsExits({ grade, by });
     const goesOn = ({ plan }: OrderRecord): boolean => letsExitsGo && isExitSwap(plan, this.#path.portfolio.listing);
     const inScope =
       grade === "reduceOnly"
         ? openingOrders(scope, this.#path)
-        : orders.working.filter((order) => this.#isIn(scope, order) && !goesOn(order));
+        : orders.working.filter((order) => this.covers({ scope }, order.plan) && !goesOn(order));
     const kill: Kill = { scope, grade, by, atNs: nowNs, orders: inScope.map(({ plan }) => plan.number) };
     // Each write and each cancel lets the outbox send what is due.
     for (const order of inScope) this.#path.execution.withhold(order);
@@ -141,6 +108,9 @@ export class KillSwitch implements DurableStage {
     this.#kills.push(kill);
     this.#apply();
     this.#write(entryOf(kill));
+    let waiting = 0;
+    if (endsPurchases(kill)) for (const cancel of this.waitingCancelers.all) waiting += cancel(kill);
+    this.#canceledAtDesk.set(kill, waiting);
     for (const order of kill.orders) this.#path.execution.cancel(order);
     return kill;
   }
@@ -158,6 +128,20 @@ export class KillSwitch implements DurableStage {
     return ended;
   }
 
+  /** A person ends one kill of a scope, together with those that are like it. The others stay. */
+  releaseLike(scope: Scope, meant: KillOrigin): void {
+    for (const { grade, by } of this.#kills.filter((kill) => kill.scope === scope && areAlike(kill, meant))) {
+      this.#drop(scope, by, grade);
+      this.#write({ kind: "killReleased", scope: scope.kind, name: scope.name, by, grade });
+    }
+  }
+
+  /** Whether a kill covers an agent's orders in a market. */
+  covers({ scope }: Pick<Kill, "scope">, { agent, market }: Holder): boolean {
+    assert(market in this.#path.portfolio.listing.markets, "an order is of one of the desk's markets");
+    return this.#path.risk.desk.scopes.of(market, agent).includes(scope);
+  }
+
   /** Lifts the halt of the last shutdown. The scope's other kills stay, and count only the orders that are not yet gone. */
   endShutdown(scope: Scope): void {
     this.release(scope, SHUTDOWN);
@@ -172,7 +156,7 @@ export class KillSwitch implements DurableStage {
     const scope = this.#path.risk.desk.scopes.find(entry.scope, entry.name);
     assert(scope !== undefined, "a journal is taken up by a desk of the same agents and markets");
     if (entry.kind === "killReleased") {
-      this.#drop(scope, entry.by);
+      this.#drop(scope, entry.by, entry.grade);
       return;
     }
     const { grade, by, atNs, orders } = entry;
@@ -195,42 +179,52 @@ export class KillSwitch implements DurableStage {
   status(kill: Kill): KillStatus {
     const left = kill.orders.flatMap((number) => this.#path.execution.orders.find(number) ?? []);
     const unknown = left.filter(({ status }) => status === "unknown").map(({ plan }) => plan.number);
-    const { exposure } = this.#path.risk.desk;
+    const { desk } = this.#path.risk;
+    const isOpen = (market: number): boolean =>
+      desk.roster.agents.some(
+        (_, agent) => this.covers(kill, { agent, market }) && isOpenedByDesk(desk, { agent, market }),
+      );
     return {
       kill,
-      gone: kill.orders.length - left.length,
+      gone: kill.orders.length - left.length + (this.#canceledAtDesk.get(kill) ?? 0),
       pending: left.length - unknown.length,
       unknown,
-      open: kill.scope.markets.filter((market) => exposure.held(kill.scope.row, market) !== 0),
+      open: kill.scope.markets.filter(isOpen),
     };
   }
 
-  #drop(scope: Scope, by: string | undefined): void {
-    this.#kills = this.#kills.filter((kill) => kill.scope !== scope || (by !== undefined && kill.by !== by));
+  #drop(scope: Scope, by: string | undefined, grade?: KillGrade): void {
+    this.#kills = this.#kills.filter((kill) => kill.scope !== scope || !isReleasedBy({ by, grade }, kill));
     this.#apply();
   }
 
   #apply(): void {
-    const { trading, isFlattening, holdsExits, scopes } = this.#path.risk.desk;
+    const { desk } = this.#path.risk;
+    const { trading, isFlattening, holdsCloses, scopes } = desk;
     for (const { number } of scopes.all) trading[number] = "active";
-    isFlattening.fill(false);
-    holdsExits.fill(false);
-    for (const { scope, grade, by } of this.#kills) {
-      holdsExits[scope.number] ||= grade === "halt" && !isAutomatic(by);
-      // Whoever halts and then flattens means the latter.
-      if (grade === "flatten" && by === "operator") {
-        if (scope.kind === "portfolio") holdsExits.fill(false);
-        else holdsExits[scope.number] = false;
-      }
+    for (const flags of [isFlattening, holdsCloses, desk.holdsExits]) flags.fill(false);
+    for (const kill of this.#kills) {
+      const { scope, grade, by } = kill;
+      holdsCloses[scope.number] ||= isHaltByPerson(kill);
+      desk.holdsExits[scope.number] ||= holdsExits(kill);
+      // Whoever asks for silence and then flattens means the latter.
+      if (grade === "flatten" && scope.kind === "portfolio" && !isAutomatic(by)) desk.holdsExits.fill(false);
       isFlattening[scope.number] ||= grade === "flatten";
       trading[scope.number] = stricter(trading[scope.number], STATE_OF[grade]);
     }
   }
+}
 
-  #isIn(scope: Scope, { plan }: OrderRecord): boolean {
-    assert(plan.market in this.#path.portfolio.listing.markets, "an order is of one of the desk's markets");
-    return this.#path.risk.desk.scopes.of(plan.market, plan.agent).includes(scope);
-  }
+/** Whether a release ends a kill of its scope. */
+export function isReleasedBy(
+  release: { readonly by: string | undefined; readonly grade?: KillGrade | undefined },
+  kill: KillOrigin,
+): boolean {
+  return (release.by ?? kill.by) === kill.by && (release.grade ?? kill.grade) === kill.grade;
+}
+
+function holdsExits(kill: KillOrigin): boolean {
+  return kill.grade === "halt" && sourceOf(kill) === "silence";
 }
 
 function entryOf({ scope, grade, by, atNs, orders }: Kill): SwitchEntry {

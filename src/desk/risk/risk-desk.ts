@@ -78,7 +78,9 @@ export interface RiskDesk {
   readonly lastIntents: number[];
   /** By scope: set by circuit breakers and the kill switch. */
   readonly trading: TradingState[];
-  /** By scope: whether its halt holds exits back too. */
+  /** By scope: whether its halt also denies the orders by which agents close their positions themselves. */
+  readonly holdsCloses: boolean[];
+  /** By scope: whether its halt holds back even stops, other exits and hedges. */
   readonly holdsExits: boolean[];
   /** By market; undefined except at a real exchange. */
   readonly rules: (MarketRules | undefined)[];
@@ -155,7 +157,8 @@ export function openRiskDesk({
     ownPrices: listing.markets.map(() => new OwnPrices()),
     lastIntents: roster.agents.map(() => 0),
     trading: scopes.all.map(() => "active"),
-    holdsExits: scopes.all.map(() => true),
+    holdsCloses: scopes.all.map(() => true),
+    holdsExits: scopes.all.map(() => false),
     rules: listing.markets.map(() => undefined),
     lastPrices: listing.markets.map(() => 0),
     splits: new Map(),

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
-import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS } from "../../desk/monitor/kill-sources.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { Side } from "../../model/side.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";

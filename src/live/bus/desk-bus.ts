@@ -1,7 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
-import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS } from "../../desk/monitor/kill-sources.ts";
 import type { WallDriver } from "../../kernel/wall-driver.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { RecordKind } from "../../model/record.ts";

@@ -10,7 +10,12 @@ const SCOPE = { scope: z.enum(SCOPE_KINDS), name: z.string() };
 const controlRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("status") }),
   z.strictObject({ ask: z.literal("kill"), ...SCOPE, grade: z.enum(KILL_GRADES), by: z.string().max(100) }),
-  z.strictObject({ ask: z.literal("resume"), ...SCOPE }),
+  z.strictObject({
+    ask: z.literal("resume"),
+    ...SCOPE,
+    grade: z.enum(KILL_GRADES).optional(),
+    by: z.string().max(200).optional(),
+  }),
   z.strictObject({ ask: z.literal("switch"), strategy: z.string(), to: z.enum(STRATEGY_STATES) }),
   z.strictObject({ ask: z.literal("reconcile"), accepts: z.boolean().optional() }),
   z.strictObject({ ask: z.literal("resetPeak") }),

@@ -9,7 +9,7 @@ import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
 import type { Beat } from "../../desk/monitor/heartbeat-watch.ts";
-import { OUTSIDE_HANDS, SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS, SHUTDOWN } from "../../desk/monitor/kill-sources.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { Scopes } from "../../desk/risk/scope.ts";
 import type { RunEnd } from "../../kernel/driver.ts";
@@ -111,12 +111,10 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
     }
     write(() => {
       heartbeat.write("trading");
-      if (!signal.aborted) keeper.follow();
+      keeper.follow();
     });
   }, HEARTBEAT_MS);
   const onSignal = (): void => {
-    // Its last kill is how a desk ends, and no reason to begin stopped.
-    write(() => keeper.end(EVERYTHING));
     void lastOrders(desk, operate, log).then(() => {
       const isClear = standalone.desk.path.execution.orders.working.length === 0;
       const loneTarget = isClear ? "is canceled until the desk is back" : "may still rest";
@@ -136,6 +134,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
   } finally {
     signal.removeEventListener("abort", onSignal);
     clearInterval(beat);
+    if (signal.aborted) write(() => keeper.keep());
     write(() => heartbeat.write(lastBeat));
     heartbeat.close();
     control.close();

@@ -142,7 +142,7 @@ export function statusOf(
     blocks,
     waiting: waitingOf(desk),
     ...(desk.path.risk.desk.hedges.all.size > 0 && { hedges: hedgesOf(desk.path.risk.desk) }),
-    limitOrders: limitOrdersOf(desk.path.execution.orders, desk.path.portfolio, desk.agents.contingent.all),
+    limitOrders: limitOrdersOf(desk.path.execution.orders, desk.path.portfolio),
     differences: differencesOf(desk),
     isComparing: [...desk.path.accounts.followers.values()].some(({ isUndecided }) => isUndecided),
     peaks: peaksOf(desk),

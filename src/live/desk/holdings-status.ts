@@ -9,6 +9,7 @@ import { SIDE_NAMES } from "../../model/side.ts";
 import { splitText } from "../../desk/model/share-split.ts";
 import { isOfShares } from "../../desk/order-path/share-changes.ts";
 import type { Desk } from "../../trading/desk.ts";
+import { type OrderAtDesk, ordersAtDesk } from "../../trading/orders-at-desk.ts";
 
 /** An agent's position and its exits, in decimal text. */
 export interface HoldingStatus {
@@ -34,10 +35,13 @@ export interface HoldingStatus {
   readonly problem: string | null;
 }
 
-/** An order that waits at the desk for its price, and protects no open position. */
+/** An order that waits at the desk, and protects no open position. */
 export interface WaitingStatus extends Pick<HoldingStatus, "agent" | "venue" | "symbol" | "qty"> {
   readonly side: string;
-  readonly triggerPrice: string;
+  readonly waitsFor: OrderAtDesk["waitsFor"];
+  /** The trigger of a stop entry, or the limit of any other order that has one. */
+  readonly triggerPrice?: string;
+  readonly price?: string;
 }
 
 /** A difference between the books and an exchange's account that blocks entries. */
@@ -84,19 +88,31 @@ export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[
 }
 
 export function waitingOf(desk: Desk): readonly WaitingStatus[] {
-  const { exposure, listing } = desk.path.risk.desk;
-  return desk.agents.contingent.all.flatMap(({ agent, market, legs, lots, isExit }) => {
-    const { tick, lot } = listing.markets[market].listed.instrument;
-    return legs.flatMap(({ side, triggerTicks }) => {
-      if (triggerTicks === undefined || (isExit && exposure.closable(agent, market, side) > 0)) return [];
-      return {
-        ...namesOf(desk, agent, market),
-        side: SIDE_NAMES[side],
-        qty: formatOnGrid(lots, lot),
-        triggerPrice: formatOnGrid(triggerTicks, tick),
-      };
-    });
+  return ordersAtDesk(desk).map(({ agent, market, side, lots, priceTicks, waitsFor }) => {
+    const { tick, lot } = desk.options.listing.markets[market].listed.instrument;
+    const priceName = waitsFor === "trigger" ? "triggerPrice" : "price";
+    return {
+      ...namesOf(desk, agent, market),
+      side: SIDE_NAMES[side],
+      qty: formatOnGrid(lots, lot),
+      waitsFor,
+      ...(priceTicks !== undefined && { [priceName]: formatOnGrid(priceTicks, tick) }),
+    };
   });
+}
+
+const WAITS: Readonly<Record<WaitingStatus["waitsFor"], string>> = {
+  trigger: "",
+  price: ", and the desk sends it when the price is there",
+  nextSlice: " in further slices",
+  close: " at the close",
+  nextAttempt: ", and the desk tries again",
+};
+
+export function waitingText({ agent, side, qty, symbol, triggerPrice, price, waitsFor }: WaitingStatus): string {
+  const order = `${agent} waits to ${side} ${qty} ${symbol}`;
+  if (triggerPrice !== undefined) return `${order} at a stop of ${triggerPrice}`;
+  return `${order}${price === undefined ? "" : ` at ${price}`}${WAITS[waitsFor]}`;
 }
 
 export function differencesOf(desk: Desk): readonly DifferenceStatus[] {
@@ -175,8 +191,8 @@ function positionText(holding: HoldingStatus): string {
   return `${held}; its ${stop} ${remainder} UNPROTECTED ${when}: ${problem}`;
 }
 
-/** Whether a person's halt keeps the desk from working a stop that does not rest. */
-export function isStopHeldBack({ problem }: HoldingStatus): boolean {
+/** Whether `kill --all-orders` keeps the desk from working a stop that does not rest. */
+function isStopHeldBack({ problem }: HoldingStatus): boolean {
   return problem === HELD_BACK;
 }
 

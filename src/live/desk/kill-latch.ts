@@ -4,7 +4,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
-import { isAutomatic, isPassing } from "../../desk/monitor/kill-switch.ts";
+import { areAlike, isPassing } from "../../desk/monitor/kill-sources.ts";
 import { readText, replaceFile } from "./desk-folder.ts";
 import type { DeskFolder } from "./desk-folder.ts";
 
@@ -18,15 +18,19 @@ const latchedKill = z.strictObject({
   by: z.string(),
   at: z.string(),
 });
+/** One that was stored without its grade and source is for all kills of its scope that the latch lacks. */
+const release = latchedKill.omit({ at: true }).partial({ grade: true, by: true });
 const latch = z.strictObject({
   kills: z.array(latchedKill),
-  /** Overrides the desk's journal, which lacks the releases made while the desk was down. */
-  settled: z.array(latchedKill.pick({ scope: true, name: true })).default([]),
+  /** The releases made while the desk was down, which its journal lacks. */
+  settled: z.array(release).default([]),
 });
 type Latch = z.output<typeof latch>;
 
 /** A kill that holds, whether the desk runs or not. */
 export type LatchedKill = z.output<typeof latchedKill>;
+/** As much of it as tells it from the others. */
+export type NamedKill = Omit<LatchedKill, "at">;
 /** Where it holds. */
 export type LatchedScope = Pick<LatchedKill, "scope" | "name">;
 
@@ -51,9 +55,13 @@ export class KillLatch {
     return this.read().some((kill) => kill.scope === "portfolio" && kill.grade !== "reduceOnly" && !isPassing(kill));
   }
 
-  /** Scopes in which the latch overrides the journal at startup. */
-  get settled(): readonly LatchedScope[] {
-    return this.#read().settled;
+  /** Whether a kill that the journal has was released while the desk was down. */
+  wasReleased(kill: NamedKill): boolean {
+    const { kills, settled } = this.#read();
+    const isMeant = settled.some(({ grade = kill.grade, by = kill.by, ...scope }) =>
+      isSame({ ...scope, grade, by }, kill),
+    );
+    return isMeant && !kills.some((held) => isSame(held, kill));
   }
 
   /** Why the file cannot be read, if so. */
@@ -100,7 +108,7 @@ export class KillLatch {
   }
 
   /** Releases one kill. Another that a person has just latched at its scope stays. */
-  drop(ended: LatchedKill): void {
+  drop(ended: NamedKill): void {
     this.#remove((kill) => isSame(ended, kill));
   }
 
@@ -110,10 +118,11 @@ export class KillLatch {
     if (left.length < kills.length) this.#write({ kills: left, settled });
   }
 
-  /** Makes the latch override the journal for a scope at the next start. */
-  settle({ scope, name }: LatchedScope): void {
+  /** Releases a kill of a desk that does not run, and has its next start do the same. */
+  settle({ scope, name, grade, by }: NamedKill): void {
     const { kills, settled } = this.#read();
-    this.#write({ kills, settled: [...settled.filter((each) => !isAt({ scope, name }, each)), { scope, name }] });
+    const ended = { scope, name, grade, by };
+    this.#write({ kills: kills.filter((kill) => !isSame(ended, kill)), settled: [...settled, ended] });
   }
 
   /** The desk has done so. */
@@ -136,10 +145,6 @@ export function isAt({ scope, name }: LatchedScope, kill: LatchedScope): boolean
 }
 
 /** Whether two kills do the same, and end in the same way. */
-export function isSame(
-  a: Pick<LatchedKill, "scope" | "name" | "grade" | "by">,
-  b: Pick<LatchedKill, "scope" | "name" | "grade" | "by">,
-): boolean {
-  if (!isAt(a, b) || a.grade !== b.grade) return false;
-  return a.grade !== "halt" || (isAutomatic(a.by) === isAutomatic(b.by) && isPassing(a) === isPassing(b));
+export function isSame(a: NamedKill, b: NamedKill): boolean {
+  return isAt(a, b) && areAlike(a, b);
 }

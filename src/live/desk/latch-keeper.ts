@@ -1,12 +1,12 @@
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
-import { OUTSIDE_HANDS, OWN_GUARD, SHUTDOWN, isAutomatic, isPassing } from "../../desk/monitor/kill-switch.ts";
+import { SHUTDOWN, handOf, nextToRelease } from "../../desk/monitor/kill-sources.ts";
 import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../desk/monitor/volatility-halts.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { isAt, isSame } from "./kill-latch.ts";
-import type { KillLatch, LatchedKill, LatchedScope } from "./kill-latch.ts";
+import type { KillLatch, LatchedKill, LatchedScope, NamedKill } from "./kill-latch.ts";
 
 /** Keeps a running desk's kill switch and the latch on disk in step. */
 export class LatchKeeper {
@@ -27,54 +27,50 @@ export class LatchKeeper {
   }
 
   /**
-   * Applies the kills of the latch and the journal to a starting desk, except those released while it
-   * did not run. The latch may lack what the desk had engaged right before it died.
+   * Applies the kills of the latch and the journal to a starting desk. It lifts only the halt of the last shutdown, and
+   * what was released while the desk did not run. The latch may lack what the desk had engaged right before it died.
    * @throws {UserError} where the latch stops something that the desk does not have
    */
   begin(): void {
     this.#latch.reserve();
-    const latched = this.#latch.read();
+    const engaged = this.#desk.kill.engaged.filter(({ by }) => by !== VOLATILITY_HALT);
+    const latched = this.#latch.read().filter(({ by }) => by !== SHUTDOWN);
     this.#latched = latched;
-    const engaged = this.#engaged();
-    const { settled } = this.#latch;
-    // Releasing such a scope and stopping it again would let it trade in between.
-    const staying = settled.filter((scope) => staysStopped(scope, { engaged, latched }));
-    const isLifted = (kill: LatchedKill): boolean =>
-      staying.some((scope) => isAt(scope, kill)) ? kill.by === SHUTDOWN : settled.some((scope) => isAt(scope, kill));
-    this.#lifted = this.#desk.kill.engaged.filter(
-      (kill) => kill.by !== VOLATILITY_HALT && isLifted(latchedKillOf(kill)),
-    );
-    const left = engaged.filter((kill) => !isLifted(kill));
-    for (const kill of engaged.filter(isLifted)) {
-      if (!staying.some((scope) => isAt(scope, kill))) this.#operate(DeskAction.releaseKill, kill);
-    }
+    this.#lifted = engaged.filter((kill) => kill.by === SHUTDOWN || this.#latch.wasReleased(latchedKillOf(kill)));
+    // New kills come first, so that the desk cannot trade between a release and one of them.
     for (const kill of latched) {
-      if (!left.some((held) => isSame(held, kill))) this.#operate(DeskAction.engageKill, kill);
+      if (!engaged.some((held) => isSame(latchedKillOf(held), kill))) this.#operate(DeskAction.engageKill, kill);
     }
-    for (const scope of staying) this.#operate(DeskAction.endShutdown, scope);
-  }
-
-  /** Makes the next start lift the halt with which the desk is about to end, but no kill that holds now. */
-  end(scope: LatchedScope): void {
-    this.follow();
-    this.#latch.settle(scope);
+    for (const kill of this.#lifted)
+      this.#operate(kill.by === SHUTDOWN ? DeskAction.endShutdown : DeskAction.releaseKill, latchedKillOf(kill));
+    for (const kill of this.#latch.read()) if (kill.by === SHUTDOWN) this.#latch.drop(kill);
   }
 
   /** Persists the desk's own kills and releases, and applies those latched by other processes. */
   follow(): void {
-    // Seen now, their end would pass for a release of what the latch holds.
-    if (this.#lifted.some((kill) => this.#desk.kill.engaged.includes(kill))) return;
+    if (this.#isLifting()) return;
     this.#latch.forgetSettled();
+    this.keep();
+    const latched = this.#latch.read();
+    for (const kill of latched) {
+      if (!has(this.#latched, kill) && !has(this.#seen, kill)) this.#operate(DeskAction.engageKill, kill);
+    }
+    this.#latched = latched;
+  }
+
+  /** Writes down the kills that the desk has engaged or ended since the last call. */
+  keep(): void {
+    if (this.#isLifting()) return;
     const engaged = this.#engaged();
-    const has = (kills: readonly LatchedKill[], kill: LatchedKill): boolean => kills.some((held) => isSame(held, kill));
     for (const kill of engaged) if (!has(this.#seen, kill)) this.#latch.engage(kill);
     for (const kill of this.#seen) if (!has(engaged, kill)) this.#latch.drop(kill);
     this.#seen = engaged;
-    const latched = this.#latch.read();
-    for (const kill of latched) {
-      if (!has(this.#latched, kill) && !has(engaged, kill)) this.#operate(DeskAction.engageKill, kill);
-    }
-    this.#latched = latched;
+  }
+
+  /** Whether the desk has yet to carry out the releases of its start. Until then, the latch must not take those kills back. */
+  #isLifting(): boolean {
+    const { engaged } = this.#desk.kill;
+    return this.#lifted.some(({ by, atNs }) => engaged.some((kill) => kill.by === by && kill.atNs === atNs));
   }
 
   engage(kill: LatchedKill): void {
@@ -89,29 +85,32 @@ export class LatchKeeper {
     this.#operate(DeskAction.engageKill, kill);
   }
 
-  release(kill: Pick<LatchedKill, "scope" | "name">): void {
-    this.#scopeOf(kill);
-    this.#latch.release(kill);
+  /** Ends one kill of a scope: the one that is named, or else the next in turn. */
+  release(wanted: LatchedScope & Parameters<typeof nextToRelease>[1]): void {
+    this.#scopeOf(wanted);
+    const held = [...this.#desk.kill.engaged.map(latchedKillOf), ...this.#latch.read()];
+    const kill = nextToRelease(
+      held.filter((each) => isAt(wanted, each)),
+      wanted,
+    );
+    if (kill === undefined) return;
+    this.#latch.drop(kill);
     this.#operate(DeskAction.releaseKill, kill);
   }
 
   /** The origin of a kill; for an operator, the name. */
-  engagedBy(kill: Pick<LatchedKill, "scope" | "name" | "grade" | "by">): string {
+  engagedBy(kill: NamedKill): string {
     return this.#latched.find((held) => isSame(held, kill))?.by ?? kill.by;
   }
 
-  /** What holds until a person releases it. A volatility halt ends by itself, and the desk's journal remembers when. */
+  /** What holds until a person releases it. A shutdown and a volatility halt end without one. */
   #engaged(): readonly LatchedKill[] {
-    return this.#desk.kill.engaged.filter(({ by }) => by !== VOLATILITY_HALT).map(latchedKillOf);
+    return this.#desk.kill.engaged.filter(({ by }) => by !== VOLATILITY_HALT && by !== SHUTDOWN).map(latchedKillOf);
   }
 
-  #operate(action: DeskAction, kill: LatchedScope & Partial<Pick<LatchedKill, "grade" | "by">>): void {
-    const grade = kill.grade === undefined ? 0 : KILL_GRADES.indexOf(kill.grade);
-    // People have names, which a record has no room for.
-    const item = OUTSIDE_HANDS.indexOf(
-      OUTSIDE_HANDS.find((hand) => hand === kill.by) ?? (isAutomatic(kill.by ?? "") ? OWN_GUARD : "operator"),
-    );
-    this.#hand(deskOperation(action, { scope: this.#scopeOf(kill), grade, item }));
+  #operate(action: DeskAction, kill: NamedKill): void {
+    const grade = KILL_GRADES.indexOf(kill.grade);
+    this.#hand(deskOperation(action, { scope: this.#scopeOf(kill), grade, item: handOf(kill.by) }));
   }
 
   #scopeOf({ scope, name }: Pick<LatchedKill, "scope" | "name">): number {
@@ -127,10 +126,6 @@ function latchedKillOf({ scope, grade, by }: Kill): LatchedKill {
   return { scope: scope.kind, name: scope.name, grade, by, at: new Date().toISOString() };
 }
 
-/** Whether a scope waits for a person, and nothing but the halt of a shutdown has ended there. */
-function staysStopped(scope: LatchedScope, kills: Record<"engaged" | "latched", readonly LatchedKill[]>): boolean {
-  const engaged = kills.engaged.filter((kill) => isAt(scope, kill) && kill.by !== SHUTDOWN);
-  const latched = kills.latched.filter((kill) => isAt(scope, kill));
-  if (latched.every(isPassing) || latched.some(({ by }) => by === SHUTDOWN)) return false;
-  return engaged.every((kill) => latched.some((held) => isSame(held, kill)));
+function has(kills: readonly LatchedKill[], kill: LatchedKill): boolean {
+  return kills.some((held) => isSame(held, kill));
 }

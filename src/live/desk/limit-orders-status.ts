@@ -1,7 +1,6 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import type { Orders } from "../../desk/execution/orders.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import { type ContingentOrder, isPartOf, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
 import { mayRest } from "../../desk/model/right-of-way.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
@@ -22,36 +21,18 @@ interface LimitOrder extends Pick<OrderPlan, "agent" | "market" | "side"> {
   readonly leavesLots: Lots;
 }
 
-/**
- * The limit orders that the desk has sent, without the positions' take-profits.
- * @param waiting the desk's contingent orders, of which the limit orders at pools are listed too
- */
-export function limitOrdersOf(
-  orders: Orders,
-  portfolio: Portfolio,
-  waiting: readonly ContingentOrder[] = [],
-): LimitOrdersStatus[] {
+/** The limit orders that the desk has sent, without the positions' take-profits. */
+export function limitOrdersOf(orders: Orders, portfolio: Portfolio): LimitOrdersStatus[] {
   const { listing, subAccounts } = portfolio;
-  const kept = waiting.filter((order) => isWaitingLimit(order) && listing.markets[order.market].swaps !== undefined);
-  const sent = orders.working.filter(({ plan }) => {
-    const isKept = kept.some((order) => isPartOf(plan.part, order));
-    return mayRest(plan) && !isKept && exitReasonOf({ liquidity: "maker" }, plan) === undefined;
+  const sent = orders.working.filter(
+    ({ plan }) => mayRest(plan) && exitReasonOf({ liquidity: "maker" }, plan) === undefined,
+  );
+  const limits = sent.map((order): LimitOrder => {
+    const { plan } = order;
+    // Books that are read from a journal count fills only in the portfolio.
+    const filledLots = orders.idsOf(order).reduce((sum, id) => sum + portfolio.filledLots(plan.market, id), 0);
+    return { ...plan, priceTicks: plan.limitTicks ?? plan.worstTicks, leavesLots: plan.qtyLots - filledLots };
   });
-  const limits: LimitOrder[] = [
-    ...sent.map((order) => {
-      const { plan } = order;
-      // Books that are read from a journal count fills only in the portfolio.
-      const filledLots = orders.idsOf(order).reduce((sum, id) => sum + portfolio.filledLots(plan.market, id), 0);
-      return { ...plan, priceTicks: plan.limitTicks ?? plan.worstTicks, leavesLots: plan.qtyLots - filledLots };
-    }),
-    ...kept.map(({ agent, market, legs: [{ side, limitTicks = 0 }], lots }) => ({
-      agent,
-      market,
-      side,
-      priceTicks: limitTicks,
-      leavesLots: lots,
-    })),
-  ];
   const groups = Map.groupBy(limits, ({ agent, market, side }) => `${agent} ${market} ${side}`);
   return Array.from(groups.values(), (group) => {
     const [{ agent, market, side }] = group;

@@ -34,6 +34,8 @@ export interface OutsideHaltOptions {
   readonly allOrders?: boolean | undefined;
   /** The folder may be an old copy, so the orders of any journal of that desk count as its own. */
   readonly mayBeStale?: boolean;
+  /** Whether the desk runs and has engaged the halt itself. It then goes on, to work the stops that wait at it. */
+  readonly hasDeskHalted?: boolean;
   /** Asked before each request to an exchange. */
   readonly maySend?: () => boolean;
 }
@@ -52,7 +54,7 @@ export async function haltFromOutside(
 ): Promise<OutsideHalt> {
   const { grade = "halt" } = options;
   const notLatched = latch(folder, { ...haltOfEverything(by), grade });
-  raiseFence(folder);
+  if (options.hasDeskHalted !== true) raiseFence(folder);
   // First, or the other host might take over and trade on.
   const { problem: peerNotHalted } = await askPeer(folder, { haltBy: by });
   const halts = await haltVenues(folder, contact, options);

@@ -8,9 +8,20 @@ import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
+import { ordersAtDesk } from "../../trading/orders-at-desk.ts";
 import { holdOf, withHolds } from "../../trading/strategy-holds.ts";
 import { limitValueText } from "../summary/limit-changes.ts";
-import type { AgentView, DeskView, HoldingView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
+import type {
+  AgentView,
+  DeskView,
+  HoldingView,
+  Level,
+  LimitView,
+  MarketView,
+  Money,
+  OrderView,
+  PositionView,
+} from "./state.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
 import { isBeingClosed } from "../../trading/close-position.ts";
 import { summarizeMembers } from "../summary/swarm-summary.ts";
@@ -52,20 +63,7 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
     positions: listing.markets.map(({ number }) => positionView(desk, { market: number, nowNs })),
     holdings: holdingViews(desk),
     closes: desk.record.closes,
-    orders: [...path.execution.orders.working, ...path.execution.orders.stops].map(
-      ({ plan, restsAtTicks, filledLots, status, sentNs }) => ({
-        id: plan.number,
-        agent: roster.agents[plan.agent],
-        market: plan.market,
-        side: SIDE_NAMES[plan.side],
-        ...(plan.stop && { isStop: true }),
-        priceTicks: plan.stop?.triggerTicks ?? restsAtTicks ?? plan.limitTicks ?? null,
-        openLots: plan.qtyLots - filledLots,
-        filledLots,
-        status,
-        sentNs: sentNs ?? null,
-      }),
-    ),
+    orders: [...sentOrderViews(desk), ...waitingOrderViews(desk)],
     limits: limitViews(path.risk.desk),
     denials,
     strategies: withHolds(strategies, desk, blocks),
@@ -165,6 +163,37 @@ function agentState(desk: Desk, agent: number, blocks: readonly Block[]): string
   const grade = KILL_GRADES.findLast((each) => held.some((one) => one.grade === each));
   const state = strategies.switches.stateOf(roster.strategyOf[agent]);
   return grade ?? (state === "enabled" ? (holdOf([agent], desk, blocks) ?? "trading") : state);
+}
+
+function sentOrderViews({ path, roster }: Desk): OrderView[] {
+  const { working, stops } = path.execution.orders;
+  return [...working, ...stops].map(({ plan, restsAtTicks, filledLots, status, sentNs }) => ({
+    id: plan.number,
+    agent: roster.agents[plan.agent],
+    market: plan.market,
+    side: SIDE_NAMES[plan.side],
+    ...(plan.stop && { isStop: true }),
+    priceTicks: plan.stop?.triggerTicks ?? restsAtTicks ?? plan.limitTicks ?? null,
+    openLots: plan.qtyLots - filledLots,
+    filledLots,
+    status,
+    sentNs: sentNs ?? null,
+  }));
+}
+
+function waitingOrderViews(desk: Desk): OrderView[] {
+  return ordersAtDesk(desk).map(({ agent, market, side, lots, priceTicks = null }, place) => ({
+    id: -1 - place,
+    agent: desk.roster.agents[agent],
+    market,
+    side: SIDE_NAMES[side],
+    isAtDesk: true,
+    priceTicks,
+    openLots: lots,
+    filledLots: 0,
+    status: "waiting",
+    sentNs: null,
+  }));
 }
 
 function positionView(desk: Desk, { market, nowNs }: { market: number; nowNs: number }): PositionView {

@@ -1,4 +1,6 @@
 import type { Alert } from "../../desk/monitor/alert-book.ts";
+import type { KillOrigin } from "../../desk/monitor/kill-sources.ts";
+import { isReleasedBy } from "../../desk/monitor/kill-switch.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { FaultDirective } from "../../network/faults/fault.ts";
 import { faultEndNs } from "../../network/faults/fault.ts";
@@ -27,18 +29,19 @@ export class Marks {
   }
 
   watch(desk: Desk): void {
-    const kills = new Map<Draft<MarkRow>, { scope: string; by: string }>();
+    const kills = new Map<Draft<MarkRow>, KillOrigin & { scope: string }>();
     desk.kill.listeners.add((entry) => {
       const scope = scopeText({ kind: entry.scope, name: entry.name });
       if (entry.kind === "killEngaged") {
         kills.set(this.#begin("kill", `${desk.name}: ${entry.grade} ${scope}, by ${entry.by}`), {
           scope,
           by: entry.by,
+          grade: entry.grade,
         });
         return;
       }
       for (const [row, kill] of kills)
-        if (kill.scope === scope && (entry.by ?? kill.by) === kill.by && kills.delete(row)) this.#end(row);
+        if (kill.scope === scope && isReleasedBy(entry, kill) && kills.delete(row)) this.#end(row);
     });
     const alerts = new Map<Alert, Draft<MarkRow>>();
     desk.observers.add({

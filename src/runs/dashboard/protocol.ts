@@ -56,7 +56,14 @@ export type Update =
 /** A command that is sent again with the same `key` takes effect once. */
 export type Command = { readonly key: string } & (
   | ({ readonly kind: "kill"; readonly desk: string; readonly grade: KillGrade } & ScopeName)
-  | ({ readonly kind: "resume"; readonly desk: string; readonly reason: string } & ScopeName)
+  /** It ends one kill of the scope. `grade` and `by` say which, if there are several. */
+  | ({
+      readonly kind: "resume";
+      readonly desk: string;
+      readonly reason: string;
+      readonly grade?: KillGrade | undefined;
+      readonly by?: string | undefined;
+    } & ScopeName)
   /** `value` is written as in a scenario. */
   | ({ readonly kind: "limit"; readonly desk: string; readonly limit: string; readonly value: string } & ScopeName)
   | { readonly kind: "switch"; readonly desk: string; readonly strategy: string; readonly to: StrategyState }

@@ -261,6 +261,8 @@ export interface OrderView {
   readonly priceTicks: number | null;
   /** A stop that rests at the exchange. Its price is the trigger. */
   readonly isStop?: boolean;
+  /** It waits at the desk, so no venue has it. */
+  readonly isAtDesk?: boolean;
   readonly openLots: number;
   readonly filledLots: number;
   readonly status: string;

@@ -63,7 +63,10 @@ export function decisionsIn(entry: DeskEntry, { path, roster }: Desk): readonly 
       ];
     case "killReleased":
       return [
-        { kind: entry.kind, describes: { by: entry.by, scope: scopeText({ kind: entry.scope, name: entry.name }) } },
+        {
+          kind: entry.kind,
+          describes: { by: entry.by, scope: scopeText({ kind: entry.scope, name: entry.name }), setting: entry.grade },
+        },
       ];
     case "strategySwitched": {
       const { by, strategy, reason, to } = entry;

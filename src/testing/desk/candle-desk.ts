@@ -4,7 +4,7 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { VenueAccount } from "../../desk/model/venue-account.ts";
-import { OUTSIDE_HANDS, SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS, SHUTDOWN } from "../../desk/monitor/kill-sources.ts";
 import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
 import { RecordKind } from "../../model/record.ts";
 import { SIDE_NAMES } from "../../model/side.ts";

@@ -8,7 +8,7 @@ import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account.ts";
-import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS } from "../../desk/monitor/kill-sources.ts";
 import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
 import { RecordKind } from "../../model/record.ts";
@@ -26,6 +26,7 @@ import type { Act } from "./scripted-agent.ts";
 import { SimulatedJournal } from "./simulated-journal.ts";
 import { laterNs } from "../../core/instants.ts";
 import { listedScenario } from "../../live/exchange-link/listed-scenario.ts";
+import { releasesOfAll } from "./releases.ts";
 import { ModelFunding } from "./model-funding.ts";
 
 export const AGENT_FILE = "a.ts";
@@ -288,7 +289,10 @@ export class UnattendedDesk {
 
   kill(grade: KillGrade | "release", by: (typeof OUTSIDE_HANDS)[number] = "operator"): this {
     const scope = this.#running?.desk.path.risk.desk.scopes.portfolio.number;
-    if (grade === "release") return this.hand(deskOperation(DeskAction.releaseKill, { scope }));
+    if (grade === "release") {
+      for (const release of releasesOfAll(scope)) this.hand(release);
+      return this;
+    }
     return this.hand(
       deskOperation(DeskAction.engageKill, {
         scope,

@@ -17,8 +17,8 @@ import { type OrderPlan, isOfFlatten } from "../../desk/model/order-record.ts";
 import { splitMergedFill } from "../../desk/model/split-fill.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
-import type { SwitchEntry } from "../../desk/monitor/kill-switch.ts";
+import { type KillOrigin, endsPurchases } from "../../desk/monitor/kill-sources.ts";
+import { type SwitchEntry, isReleasedBy } from "../../desk/monitor/kill-switch.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { DeskOptions } from "../desk-options.ts";
@@ -40,7 +40,7 @@ export class StrategyMemory implements DurableStage {
   /** By the agent's name. */
   readonly #kept = new Map<string, Kept>();
   /** The engaged kills that end purchases. */
-  #kills: SwitchEntry[] = [];
+  #kills: (SwitchEntry & KillOrigin)[] = [];
 
   constructor(options: DeskOptions, path: OrderPath) {
     this.#options = options;
@@ -145,8 +145,8 @@ export class StrategyMemory implements DurableStage {
       if (endsPurchases(entry)) this.#kills.push(entry);
       return;
     }
-    const isReleased = ({ scope, name, by }: SwitchEntry): boolean =>
-      scope === entry.scope && name === entry.name && by === (entry.by ?? by);
+    const isReleased = (kill: SwitchEntry & KillOrigin): boolean =>
+      kill.scope === entry.scope && kill.name === entry.name && isReleasedBy(entry, kill);
     if (this.#kills.some(isReleased)) this.#markOrders(entry);
     this.#kills = this.#kills.filter((kill) => !isReleased(kill));
   }

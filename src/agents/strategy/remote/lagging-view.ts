@@ -53,6 +53,7 @@ export class LaggingView {
             if (!this.awaitsPrices) store.whenReady(markets, () => undefined);
             store.whenReady(this.awaitsPrices ? markets : [], () => this.arrive(port.markets, run));
           },
+          onKill: (run) => store.onKill(() => this.arrive([], run)),
           after: (delayMs, run) => store.after(delayMs, () => this.arrive([], run)),
         }),
         follow: (request, listener) =>

@@ -99,6 +99,14 @@ export class ParentOrders implements DurableStage {
     return Array.from(this.#worked.values(), ({ parent }) => parent.plan.agent);
   }
 
+  /** The parents that have lots left to send. */
+  get unsent(): { readonly plan: ParentPlan; readonly lots: Lots }[] {
+    return [...this.#worked.values()].flatMap(({ parent, parts, isUnwanted }) => {
+      const lots = parent.plan.qtyLots - parent.filledLots - openLots(parts);
+      return isUnwanted || lots <= 0 ? [] : { plan: parent.plan, lots };
+    });
+  }
+
   /** @returns the parent's number; undefined where there are as many as may be */
   start(plan: ParentPlan): number | undefined {
     if (this.isFull) return undefined;

@@ -19,6 +19,8 @@ export type KillEntry =
       readonly name: string;
       /** Releases only this source's kills; all kills at the scope if undefined. */
       readonly by: string | undefined;
+      /** Set if a person has released that source's kill of this grade, and no other. */
+      readonly grade?: KillGrade | undefined;
     }
   /** When halts have lately ended by themselves. */
   | { readonly kind: "recoveriesKept"; readonly timesNs: readonly Nanos[] }

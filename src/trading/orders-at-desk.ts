@@ -1,0 +1,67 @@
+import { lotsOf, marketSavedAs, ticksOf } from "../agents/strategy/plain-numbers.ts";
+import type { Lots, Ticks } from "../core/units.ts";
+import { isTriggered, isWaitingLimit } from "../desk/model/contingent-order.ts";
+import { Side, type SideName } from "../model/side.ts";
+import type { Desk } from "./desk.ts";
+
+/** An agent's order that no venue has just now, and that is no exit of an open position. */
+export interface OrderAtDesk {
+  readonly agent: number;
+  readonly market: number;
+  readonly side: Side;
+  readonly lots: Lots;
+  /** Its trigger if it waits for that, or else its limit. */
+  readonly priceTicks: Ticks | undefined;
+  readonly waitsFor: "trigger" | "price" | "nextSlice" | "close" | "nextAttempt";
+}
+
+/** The orders that wait at a desk. A halt cancels them like those at a venue. */
+export function ordersAtDesk(desk: Desk): OrderAtDesk[] {
+  return [...ordersForAPrice(desk), ...largeOrders(desk), ...ordersOfStrategies(desk)].filter(({ lots }) => lots > 0);
+}
+
+function* ordersForAPrice({ agents: { contingent }, path }: Desk): Iterable<OrderAtDesk> {
+  for (const order of contingent.all) {
+    const { number, agent, market, legs, isExit } = order;
+    const lots = order.lots - contingent.sentLots(number);
+    for (const { side, triggerTicks, limitTicks } of legs) {
+      const protects = isExit && path.risk.desk.exposure.closable(agent, market, side) > 0;
+      if (isWaitingLimit(order)) yield { agent, market, side, lots, priceTicks: limitTicks, waitsFor: "price" };
+      else if (triggerTicks !== undefined && !protects && !isTriggered(order))
+        yield { agent, market, side, lots: order.lots, priceTicks: triggerTicks, waitsFor: "trigger" };
+    }
+  }
+}
+
+function* largeOrders({ agents }: Desk): Iterable<OrderAtDesk> {
+  for (const { plan, lots } of agents.parents.unsent) {
+    const { agent, market, side, limitTicks } = plan;
+    yield { agent, market, side, lots, priceTicks: limitTicks, waitsFor: "nextSlice" };
+  }
+}
+
+/** Those that a strategy has saved, and has not handed to the desk's order path. */
+function* ordersOfStrategies({ agents: { onBars }, options: { roster, markets } }: Desk): Iterable<OrderAtDesk> {
+  for (const [agent, name] of roster.agents.entries())
+    for (const saved of onBars.memory.ordersOf(name)) {
+      const market = marketSavedAs(saved, markets);
+      const { order, leavesQty, heldSinceMs, isUnwanted } = saved.terms as unknown as SavedTerms;
+      if (market === undefined || isUnwanted === true || onBars.isWorking(agent, saved.id)) continue;
+      yield {
+        agent,
+        market: markets.indexOf(market),
+        side: Side[order.side],
+        lots: lotsOf(market, leavesQty),
+        priceTicks: order.price === undefined ? undefined : ticksOf(market, order.price),
+        waitsFor: heldSinceMs === undefined ? "nextAttempt" : "close",
+      };
+    }
+}
+
+/** The fields of a saved order that say what it is. */
+interface SavedTerms {
+  readonly order: { readonly side: SideName; readonly price?: number };
+  readonly leavesQty: number;
+  readonly heldSinceMs?: number;
+  readonly isUnwanted?: boolean;
+}
