@@ -56,6 +56,10 @@ const table = {
     "It closes more of a pair than the hedge's book takes now within `slippage`. The rest follows in steps.",
   ],
   unknownFate: [41, "A broker may still carry out an entry on this side that it has never confirmed."],
+  heldByHand: [
+    42,
+    "The account holds the opposite position in this contract, opened by hand, and the entry would close it.",
+  ],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

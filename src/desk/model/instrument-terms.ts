@@ -9,6 +9,9 @@ export interface LotMargin {
   readonly lotUnits: Units;
 }
 
+/** The share of a position's value that its equity must cover, where nothing else is stated. */
+export const MAINTENANCE_RATE = 0.005;
+
 /** What an instrument's description means for a desk. */
 export interface InstrumentTerms {
   readonly initial?: LotMargin | undefined;

@@ -1,6 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
+import { wouldCloseByHand } from "../risk/checks/held-by-hand.ts";
 import type { LimitBook } from "../risk/limit-book.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
@@ -69,6 +70,8 @@ export class RestingRisk implements DeskObserver {
       if (!isClosedToRisk(scope, risk.desk, nowNs)) continue;
       for (const { plan } of openingOrders(scope, this.#path)) execution.cancel(plan.number);
     }
+    for (const { plan } of openingOrders(risk.desk.scopes.portfolio, this.#path))
+      if (wouldCloseByHand(risk.desk, plan.market, plan.side)) execution.cancel(plan.number);
     if (this.#version === this.#limits.version || !this.#isValued()) return;
     const orders = risk.ordersBeyondLimits(nowNs);
     for (const order of orders) execution.cancel(order);

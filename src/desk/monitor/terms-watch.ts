@@ -12,7 +12,7 @@ import { accountEquity } from "../risk/contract-margin.ts";
 /** Long enough to span a weekend. */
 export const NOTICE_NS: Nanos = 5 * NS_PER_DAY;
 
-/** Warns of positions that expire, and marks those that the margin no longer covers. `WindowEnd` closes both. */
+/** Warns of positions that expire, and marks those that a broker's account no longer covers. `WindowEnd` closes both. */
 export class TermsWatch {
   readonly #path: OrderPath;
   readonly #raise: ((cause: AlertCause) => void) | undefined;
@@ -29,13 +29,12 @@ export class TermsWatch {
   tick(nowNs: Nanos): void {
     if (!this.#isNeeded) return;
     const { desk } = this.#path.risk;
-    const { listing, marginCalls, budget, rules, isReconciling, valuation } = desk;
+    const { listing, marginCalls, rules, isReconciling, valuation } = desk;
     const held = listing.markets.filter((market) => this.#positionsIn(market).length > 0);
     for (const number of marginCalls) if (!held.includes(listing.markets[number])) marginCalls.delete(number);
     for (const market of held)
       if (market.terms !== undefined && market.terms.endsNs() - nowNs <= NOTICE_NS)
         this.#alert("expiryNear", market, `its positions are closed at ${market.terms.ends}`);
-    if (budget !== undefined) this.#callMargin(held, budget.units + budget.profit());
     // A broker counts its own account, whatever the budget is.
     const contracts = held.filter(({ number, venue }) => rules[number]?.kind === "contract" && !isReconciling[venue]);
     for (const markets of Map.groupBy(contracts, ({ venue, listed }) => `${venue} ${listed.quoteAsset}`).values()) {

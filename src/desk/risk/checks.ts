@@ -11,6 +11,7 @@ import { hedgeDepth } from "./checks/hedge-depth.ts";
 import { hedgeOnly } from "./checks/hedge-only.ts";
 import { hedgeRoom } from "./checks/hedge-room.ts";
 import { hedgeWaits } from "./checks/hedge-waits.ts";
+import { heldByHand } from "./checks/held-by-hand.ts";
 import { intentExpired } from "./checks/intent-expired.ts";
 import { invalidIntent } from "./checks/invalid-intent.ts";
 import { lotStep } from "./checks/lot-step.ts";
@@ -53,6 +54,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   outsideWindow,
   reducingOnly,
   flattening,
+  heldByHand,
   hedgeOnly,
   hedgeWaits,
   feedDegraded,

@@ -4,6 +4,7 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import { closableUnder, hasReduceOnly } from "../../desk/model/market-rules.ts";
+import { HOUSE } from "../../desk/model/roster.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -54,7 +55,8 @@ export class PositionCloser {
     this.#market = market;
     this.#listed = parts.journal.portfolio.listing.markets[market].listed;
     this.#symbol = this.#listed.instrument.symbol;
-    this.#leftLots = parts.journal.portfolio.positions[market].lots;
+    const { positions, subAccounts } = parts.journal.portfolio;
+    this.#leftLots = positions[market].lots - subAccounts[HOUSE].positions[market].lots;
     this.#tally = new PositionTally(parts, market);
   }
 
@@ -109,8 +111,9 @@ export class PositionCloser {
   async #close(): Promise<void> {
     const rules = await this.#look();
     if (this.#lotsToClose > 0) {
-      // The stop stays until there is a price to trade at. Without reduce-only it must then go first, and may fill meanwhile.
-      if (!hasReduceOnly(rules)) {
+      // The stop stays until there is a price to trade at. It must then go first, and may fill meanwhile,
+      // unless reduce-only keeps it from closing more than the desk holds.
+      if (!hasReduceOnly(rules) || this.#tally.hasOthers) {
         await this.#cancelStops();
         this.#leftLots = await persistently(() => this.#tally.heldLots());
       }
