@@ -4,7 +4,7 @@ import { LOSS_KINDS } from "../desk/model/limits.ts";
 import type { DeskMarket } from "../desk/model/listing.ts";
 import { splitText } from "../desk/model/share-split.ts";
 import type { Scope } from "../desk/model/scope.ts";
-import { FAILING_JOURNAL, SHUTDOWN, isAutomatic, isPassing } from "../desk/monitor/kill-sources.ts";
+import { FAILING_JOURNAL, SHUTDOWN, isAutomatic, isPassing, nextToRelease } from "../desk/monitor/kill-sources.ts";
 import type { Kill } from "../desk/monitor/kill-switch.ts";
 import { scopeText } from "../desk/monitor/scope-text.ts";
 import { VOLATILITY_HALT } from "../desk/monitor/volatility-halts.ts";
@@ -20,7 +20,7 @@ const REFUSES_ORDERS = "The venue has refused many orders in a row";
 /** Why a desk is not trading, the gravest cause first. It only reads, so it may be called between events. */
 export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
   const blocks = [
-    ...desk.kill.engaged.map((kill) => killBlock(kill, { endsByItself: desk.passingHalts.endsByItself(kill) })),
+    ...killBlocks(desk.kill.engaged, (kill) => desk.passingHalts.endsByItself(kill)),
     ...limitBlocks(desk, nowNs),
     ...accessBlocks(desk),
     ...orderBlocks(desk, nowNs),
@@ -35,15 +35,24 @@ export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
 
 type NamedKill = Pick<Kill, "grade" | "by"> & { readonly scope: Pick<Scope, "kind" | "name"> };
 
-export function killBlock(kill: NamedKill, { endsByItself }: { readonly endsByItself: boolean }): Block {
-  const { scope, grade, by } = kill;
-  const name = nameOfKill(kill, endsByItself);
-  const args = [
-    ...(grade === "halt" ? [] : ["--grade", grade]),
-    ...(scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name]),
-  ];
-  const detail = name === "guardTripped" ? `${grade} by ${by}` : name === "killed" ? grade : undefined;
-  return blockOf(name, blockSubjectOf(scope), { detail, args });
+/** Each names the command that ends just its kill. */
+export function killBlocks<Each extends NamedKill>(
+  kills: readonly Each[],
+  endsByItself: (kill: Each) => boolean,
+): Block[] {
+  return kills.map((kill) => {
+    const { scope, grade, by } = kill;
+    const name = nameOfKill(kill, endsByItself(kill));
+    const next = nextToRelease(
+      kills.filter((other) => other.scope.kind === scope.kind && other.scope.name === scope.name),
+    );
+    const args = [
+      ...((next?.grade ?? grade) === grade ? [] : ["--grade", grade]),
+      ...(scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name]),
+    ];
+    const detail = name === "guardTripped" ? `${grade} by ${by}` : name === "killed" ? grade : undefined;
+    return blockOf(name, blockSubjectOf(scope), { detail, args });
+  });
 }
 
 function nameOfKill(kill: NamedKill, endsByItself: boolean): BlockName {

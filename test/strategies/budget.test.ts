@@ -130,18 +130,20 @@ describe.each(["spot", "contract"] as const)("a budget, %s", (kind) => {
   });
 });
 
-test("a short uses the budget up, and can be closed when it has lost more than that", () => {
+test("a short uses the budget up, and all contracts are closed once it is lost", () => {
   const desk = start(
     {
       1: (agent, a) => agent.submit(a, { ...BUY_ALL, side: "sell" }),
       2: (agent, _, b) => agent.submit(b, { side: "buy", qty: 100, price: 5.2 }),
-      4: (agent, a) => agent.submit(a, BUY_ALL),
       5: (agent, _, b) => agent.submit(b, BUY_ALL),
     },
     { kind: "contract" },
     [10, 10, 25, 25, 25, 25],
   );
-  expect(desk.runTo().trades).toEqual([["1: sell 99", "4: buy 99"], ["2: buy 1"]]);
+  expect(desk.runTo().trades).toEqual([
+    ["1: sell 99", "2: buy 99"],
+    ["2: buy 1", "2: sell 1"],
+  ]);
 });
 
 test("agents share one budget", () => {

@@ -3,11 +3,12 @@ import type { StrategyStore } from "./strategy-port.ts";
 
 const WAKE_EVERY_MS = 250;
 
-/** On a desk, wakes a strategy's orders between its handlers: those for a close in time, and those that wait, often. */
+/** On a desk, wakes a strategy's orders between its handlers: those for a close in time, those that wait often, and all after a kill. */
 export class OrderAlarms {
   readonly #orders: StrategyOrders;
   readonly #wake: () => void;
   #isWakeDue = false;
+  #hearsKills = false;
   /** When the timer for the next held order fires. */
   #heldDueMs = Infinity;
 
@@ -18,6 +19,8 @@ export class OrderAlarms {
 
   /** Sets the timers that are missing. */
   set(store: StrategyStore, nowMs: number): void {
+    if (!this.#hearsKills) store.onKill(() => void (this.#orders.isPending && this.#wake()));
+    this.#hearsKills = true;
     const dueMs = this.#orders.heldDueMs;
     if (dueMs < this.#heldDueMs) {
       this.#heldDueMs = dueMs;

@@ -1,16 +1,15 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { BLOCK_KINDS } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
-import { isPassing, nextToRelease } from "../../desk/monitor/kill-sources.ts";
+import { nextToRelease } from "../../desk/monitor/kill-sources.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { KillLatch, isAt } from "../../live/desk/kill-latch.ts";
-import { killBlock } from "../../trading/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
 import { scopeName } from "./kill-command.ts";
-import { PATIENCE_MS } from "./status-command.ts";
+import { PATIENCE_MS, latchedBlocks } from "./status-command.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { askPeer } from "../../live/standby/pair/ask-peer.ts";
 import { blockLines } from "./status-text.ts";
@@ -58,12 +57,9 @@ export async function resumeCommand(options: ResumeCommandOptions): Promise<numb
   terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(", ")}`);
   if (ended?.grade === "flatten" && "open" in ended && ended.open.length > 0)
     terminal.log(`this calls the flatten off: the desk keeps ${ended.open.join(", ")}`);
-  const ofKills = left.map((kill) =>
-    killBlock({ ...kill, scope: { kind: kill.scope, name: kill.name } }, { endsByItself: isPassing(kill) }),
-  );
   const others = blocks.filter(
     ({ name, waitsFor }) => waitsFor !== "nextOrder" && !BLOCK_KINDS[name].denials.includes("tradingHalted"),
   );
-  for (const line of blockLines([...ofKills, ...others], options.desk)) terminal.log(line);
+  for (const line of blockLines([...latchedBlocks(left), ...others], options.desk)) terminal.log(line);
   return exitCode;
 }

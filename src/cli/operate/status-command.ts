@@ -6,7 +6,8 @@ import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../live/desk/heartbeat.ts";
 import type { LatchedKill } from "../../live/desk/kill-latch.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
-import { killBlock } from "../../trading/desk-blocks.ts";
+import type { Block } from "../../desk/model/block-kinds.ts";
+import { killBlocks } from "../../trading/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
 import { blockLines, statusText } from "./status-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
@@ -66,10 +67,15 @@ function silentText(folder: DeskFolder, { hangs, exchangeWait, leader, kills }: 
   const latched = kills.map(
     ({ grade, scope, name, by, at }) => `  ${grade} ${scopeText({ kind: scope, name })}, by ${by} at ${at}`,
   );
-  const blocks = kills.map((kill) =>
-    killBlock({ ...kill, scope: { kind: kill.scope, name: kill.name } }, { endsByItself: isPassing(kill) }),
-  );
+  const blocks = latchedBlocks(kills);
   const title = kills.every((kill) => isPassing(kill)) ? "stopped:" : "stopped, until an operator resumes it:";
   const stopped = latched.length === 0 ? [] : [title, ...latched, ...blockLines(blocks, folder.path)];
   return [`${folder.path} ${what}`, ...stopped].join("\n");
+}
+
+export function latchedBlocks(kills: readonly LatchedKill[]): Block[] {
+  return killBlocks(
+    kills.map((kill) => ({ ...kill, scope: { kind: kill.scope, name: kill.name } })),
+    isPassing,
+  );
 }

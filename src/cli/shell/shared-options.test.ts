@@ -24,6 +24,7 @@ const MEANINGS: Readonly<Record<string, readonly string[]>> = {
   exchange: ["a desk's exchanges", "the one that is tested", "the source of a download"],
   fee: ["a rate", "which Uniswap pool"],
   from: ["a date", "a time in a run", "a template", "a wallet"],
+  grade: ["of the kill to engage", "of the kill to end"],
   holds: ["coins that a strategy is given", "the balances of a new account"],
   inject: ["a file of network faults", "a fault of an exchange"],
   instrument: ["a field of a description", "whose records are exported"],

@@ -77,11 +77,11 @@ describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
     expect([rig.held(), stops()]).toEqual([0, []]);
   });
 
-  test("an operator's halt refuses a close, and reducing allows it", () => {
+  test("only a halt with --all-orders refuses a person's close", () => {
     const { rig, close } = session({ kind });
-    rig.submit(BRACKET).run(2).kill("halt").run(1);
-    expect(close).toThrow(/a halt holds back all orders/);
-    rig.kill("release").kill("reduceOnly").run(2);
+    rig.submit(BRACKET).run(2).kill("halt", "operator, with --all-orders").run(1);
+    expect(close).toThrow(/--all-orders holds back all orders/);
+    rig.kill("release").kill("halt").run(2);
     expect(close().run(3).held()).toBe(0);
   });
 });

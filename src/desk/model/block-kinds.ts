@@ -253,6 +253,13 @@ const table = {
     end: "An order in the first leg passes once its hedge can trade and be paid for",
     denials: ["hedgeOnly", "hedgeWaits", "hedgeRoom", "hedgeDepth"],
   },
+  heldByHand: {
+    cause: "The last entry would have closed a position that you hold by hand in the same contract",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "It passes once you have closed that position, or moved it to another account",
+    denials: ["heldByHand"],
+  },
   overLimit: {
     cause: "The last order would have broken a risk limit",
     scope: "order",

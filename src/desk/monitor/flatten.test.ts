@@ -136,13 +136,10 @@ test.each([buy, sell])("a position waits while an order works on side %i, and th
   ]);
 });
 
-test.each([
-  ["spot", [30, 20]],
-  ["contract", [5, 30, 20]],
-])("the house's coins are the owner's, and its contracts are not: %s", (kind, lots) => {
+test.each(["spot", "contract"])("what the house holds at an exchange is the owner's, and stays: %s", (kind) => {
   const { desk, closedLots } = deskOfThreePositions();
   desk.rules[0] = { kind } as MarketRules;
-  expect(closedLots()).toEqual(lots);
+  expect(closedLots()).toEqual([30, 20]);
 });
 
 test("one lot is tried even if it slips too far, and all where the depth is unknown", () => {

@@ -28,12 +28,9 @@ export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos, cau
   }
 }
 
-/** Whether there is a position that the desk may close. On a real account the house has the owner's positions, and dust. */
-export function isOpenedByDesk(
-  { exposure, rules }: RiskDesk,
-  { agent, market }: Pick<Intent, "agent" | "market">,
-): boolean {
-  return exposure.held(agent, market) !== 0 && (agent !== HOUSE || rules[market] === undefined);
+/** On a real account the house has what the owner holds, and dust. The desk closes neither. */
+export function isOwners({ rules }: RiskDesk, { agent, market }: Pick<Intent, "agent" | "market">): boolean {
+  return agent === HOUSE && rules[market] !== undefined;
 }
 
 /** At a pool, an entry that was canceled or has failed stays open until that is final. An exit cannot wait so long. */
@@ -64,9 +61,10 @@ export function closingIntent(
   nowNs: Nanos,
   cause: string,
 ): Intent | undefined {
-  if (!isOpenedByDesk(risk.desk, { agent, market })) return undefined;
+  if (isOwners(risk.desk, { agent, market })) return undefined;
   const { lots } = portfolio.subAccounts[agent].positions[market];
   const side = lots > 0 ? Side.sell : Side.buy;
+  if (lots === 0) return undefined;
   const most = Math.min(Math.abs(lots), portfolio.listing.markets[market].listed.instrument.qtyLotsMax);
   const next = exits.next({ agent, market, side, qtyLots: affordableLots(risk.desk, market, agent, side, most) });
   if (next === undefined) return undefined;

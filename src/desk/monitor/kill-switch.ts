@@ -10,7 +10,7 @@ import type { Scope } from "../model/scope.ts";
 import { isExitSwap } from "../model/swap-terms.ts";
 import type { TradingState } from "../model/trading-state.ts";
 import { stricter } from "../model/trading-state.ts";
-import { flattenIntents, isOpenedByDesk } from "./flatten.ts";
+import { flattenIntents, isOwners } from "./flatten.ts";
 import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { KillGrade } from "../model/kill-grade.ts";
 import {
@@ -181,9 +181,10 @@ export class KillSwitch implements DurableStage {
     const unknown = left.filter(({ status }) => status === "unknown").map(({ plan }) => plan.number);
     const { desk } = this.#path.risk;
     const isOpen = (market: number): boolean =>
-      desk.roster.agents.some(
-        (_, agent) => this.covers(kill, { agent, market }) && isOpenedByDesk(desk, { agent, market }),
-      );
+      desk.roster.agents.some((_, agent) => {
+        const holder = { agent, market };
+        return desk.exposure.held(agent, market) !== 0 && this.covers(kill, holder) && !isOwners(desk, holder);
+      });
     return {
       kill,
       gone: kill.orders.length - left.length + (this.#canceledAtDesk.get(kill) ?? 0),

@@ -1,9 +1,8 @@
 import type { Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { HOUSE } from "../model/roster.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { forcedOutBy, isClosing, WINDOW_END_CAUSE } from "../risk/trading-window.ts";
-import { awaitsOrders, closingIntent } from "./flatten.ts";
+import { awaitsOrders, closingIntent, isOwners } from "./flatten.ts";
 import { TermsWatch } from "./terms-watch.ts";
 import type { AlertCause } from "./alert-book.ts";
 
@@ -28,7 +27,7 @@ export class WindowEnd {
     for (const agent of desk.roster.agents.keys()) {
       for (const market of desk.listing.markets.keys()) {
         // The owner's own positions keep no trading hours.
-        if (agent === HOUSE && desk.rules[market] !== undefined) continue;
+        if (isOwners(desk, { agent, market })) continue;
         const isIdle = desk.exposure.held(agent, market) === 0 && desk.exposure.worstOfBoth(agent, market) === 0;
         if (!isIdle && isClosing(desk.scopes.of(market, agent), desk, nowNs, market)) this.#close(agent, market, nowNs);
       }

@@ -22,6 +22,7 @@ const latch = new KillLatch(folder);
 afterAll(() => rmSync(folder.path, { recursive: true }));
 beforeEach(() => rmSync(folder.file("kill.json"), { force: true }));
 
+const settled = () => JSON.parse(latch.text).settled;
 const killOf = (scope: LatchedKill["scope"], name: string, grade: LatchedKill["grade"] = "halt"): LatchedKill => ({
   scope,
   name,
@@ -102,14 +103,13 @@ test("what a desk has stopped right before it died holds, and what was released 
   expect(second.engaged()).toEqual(["reduceOnly trends"]);
   second.keeper.follow();
   expect(latch.read()).toMatchObject([{ scope: "strategy", name: "trends", grade: "reduceOnly" }]);
-  latch.release(TRENDS);
-  latch.settle(TRENDS);
+  latch.settle(latch.read()[0]);
   two.restart();
   const third = stage(two);
   third.keeper.begin();
   two.run(3 * NS_PER_SECOND);
   third.keeper.follow();
-  expect([third.engaged(), latch.read(), latch.settled]).toEqual([[], [], []]);
+  expect([third.engaged(), latch.read(), settled()]).toEqual([[], [], []]);
 });
 
 test("a volatility halt is still one after a restart, and ends by itself at its time", () => {
@@ -228,10 +228,10 @@ test("the latch is left alone until a starting desk has lifted the halt of its l
   latch.text = JSON.stringify({ kills: [], settled: [{ scope: "portfolio", name: "portfolio" }] });
   keeper.begin();
   keeper.follow();
-  expect([latch.read(), latch.settled.length]).toEqual([[], 1]);
+  expect([latch.read(), settled().length]).toEqual([[], 1]);
   turn();
   keeper.follow();
-  expect([engaged(), latch.read(), latch.settled]).toEqual([[], [], []]);
+  expect([engaged(), latch.read(), settled()]).toEqual([[], [], []]);
 });
 
 test("the end of the watcher's halt leaves what was latched in the same moment", () => {
@@ -247,9 +247,8 @@ test.each(["before", "after"])("a kill from %s a shutdown holds without a gap wh
   const { keeper, turn, kills } = stage(two);
   const { kill, path } = two.standalone.desk;
   const by = when === "before" ? "circuit breaker: loss" : "operator";
-  // The latch has not seen this one when the desk is asked to end.
+  // The latch has not seen this one when the desk ends.
   if (when === "before") kill.engage(path.risk.desk.scopes.portfolio, "flatten", { by, nowNs: 0 });
-  keeper.end(EVERYTHING);
   kill.engage(path.risk.desk.scopes.portfolio, "halt", { by: "shutdown", nowNs: 0 });
   if (when === "after") latch.engage(killOf("portfolio", "portfolio", "flatten"));
 
@@ -260,5 +259,50 @@ test.each(["before", "after"])("a kill from %s a shutdown holds without a gap wh
   keeper.follow();
   expect(killCounts).not.toContain(0);
   expect(kills()).toMatchObject([{ grade: "flatten", by }]);
-  expect([latch.read().length, latch.settled]).toEqual([1, []]);
+  expect([latch.read().length, settled()]).toEqual([1, []]);
+});
+
+test("a breaker that trips while the desk shuts down holds after the next start", () => {
+  const two = new TwoProcesses(SCENARIO);
+  const { keeper, turn, kills } = stage(two);
+  const { kill, path } = two.standalone.desk;
+  for (const by of ["shutdown", "circuit breaker: loss"])
+    kill.engage(path.risk.desk.scopes.portfolio, "halt", { by, nowNs: 0 });
+  keeper.begin();
+  turn();
+  keeper.follow();
+  expect([kills(), latch.read()]).toMatchObject([[{ by: "circuit breaker: loss" }], [{ grade: "halt" }]]);
+});
+
+test("each kill of a scope ends by its own release, the person's halt first", () => {
+  const { keeper, turn, kills } = stage();
+  keeper.begin();
+  for (const grade of ["reduceOnly", "halt", "flatten"] as const) keeper.engage({ ...EVERYTHING, grade });
+  keeper.engage({ ...EVERYTHING, by: "circuit breaker: loss" });
+  turn();
+  const leftAfter = (wanted = {}) => {
+    keeper.release({ scope: "portfolio", name: "portfolio", ...wanted });
+    turn();
+    keeper.follow();
+    expect(latch.read().map(({ grade }) => grade)).toEqual(kills().map(({ grade }) => grade));
+    return kills().map(({ grade, by }) => `${grade} ${by}`);
+  };
+  expect(leftAfter()).toEqual(["reduceOnly operator", "flatten operator", "halt the desk"]);
+  expect(leftAfter({ grade: "reduceOnly" })).toEqual(["flatten operator", "halt the desk"]);
+  expect(leftAfter({ grade: "reduceOnly" })).toHaveLength(2);
+  expect(leftAfter()).toEqual(["flatten operator"]);
+  expect(leftAfter()).toEqual([]);
+});
+
+test("a release while the desk does not run leaves the kill that only its journal has", () => {
+  const two = new TwoProcesses(SCENARIO);
+  const { keeper, turn, engaged } = stage(two);
+  keeper.engage(EVERYTHING);
+  turn();
+  const { kill, path } = two.standalone.desk;
+  kill.engage(path.risk.desk.scopes.portfolio, "reduceOnly", { by: "circuit breaker: loss", nowNs: 0 });
+  latch.settle(EVERYTHING);
+  keeper.begin();
+  turn();
+  expect(engaged()).toEqual(["reduceOnly portfolio"]);
 });

@@ -8,7 +8,13 @@ import { subjectOf } from "../../desk/monitor/market-text.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { worthAt } from "../../desk/risk/budget.ts";
-import { type Cover, type ValuedPosition, coverOf, uncoveredPositions, valuedPosition } from "../../desk/risk/liquidation.ts";
+import {
+  type Cover,
+  type ValuedPosition,
+  coverOf,
+  uncoveredPositions,
+  valuedPosition,
+} from "../../desk/monitor/liquidation.ts";
 import type { Budget } from "../../desk/risk/risk-desk.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
@@ -105,7 +111,12 @@ export class BudgetMargins implements DeskObserver {
     // Quotes from before an opening are no prices at which anything could be closed.
     if (nowNs < (listing.markets[market].terms?.sessionStartNs(nowNs) ?? -Infinity)) return;
     for (const { plan } of path.execution.orders.working)
-      if (plan.agent === agent && plan.market === market && exposure.worst(agent, market, plan.side) > 0 && !plan.reduceOnly)
+      if (
+        plan.agent === agent &&
+        plan.market === market &&
+        exposure.worst(agent, market, plan.side) > 0 &&
+        !plan.reduceOnly
+      )
         path.execution.cancel(plan.number);
     const isReal = path === this.#desk.path;
     const { plans } = isReal ? waiting.contingent : waiting.of(agent);

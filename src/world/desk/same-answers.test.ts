@@ -151,18 +151,14 @@ function inThinBook(where: "inside" | "outside", acts: Readonly<Record<number, A
   return told;
 }
 
-test.each<Partial<NewOrder>>([{}, { side: "sell" }, { qtyLots: 25 }, { timeInForce: "FOK" }])(
-  "a market order with %j goes as deep into the book as without a desk",
-  (fields) => {
-    const acts = { 2: submitUnpriced({ orderType: "market", qtyLots: 15, ...fields }) };
-    expect(inThinBook("inside", acts)).toEqual(inThinBook("outside", acts));
-  },
-);
-
-test("a market order's remainder does not get around a limit on the order", () => {
-  const acts = { 2: submitUnpriced({ orderType: "market", qtyLots: 15 }) };
-  const told = inThinBook("inside", acts, "limits: [{ scope: portfolio, limit: orderNotionalMax, value: 16000 }]");
-  expect(told.at(-1)).toBe("1 canceled: 10 filled, 0 left at 0, marketRemainder");
+test.each<[Partial<NewOrder>, string]>([
+  [{}, "10 filled, 0 left at 0, marketRemainder"],
+  [{ side: "sell" }, "10 filled, 0 left at 0, marketRemainder"],
+  [{ timeInForce: "FOK" }, "0 filled, 0 left at 0, fokNotFillable"],
+])("an entry at the market with %j takes no price that is 30% away, as it would without a desk", (fields, end) => {
+  const acts = { 2: submitUnpriced({ orderType: "market", qtyLots: 15, ...fields }) };
+  expect(inThinBook("inside", acts).at(-1)).toBe(`1 canceled: ${end}`);
+  expect(inThinBook("outside", acts).at(-1)).toMatch(/ 5 at (70000|130000), 0 left/);
 });
 
 test.each([true, false])("a displaced reduce-only order still closes the rest (reduceOnly: %s)", (reduceOnly) => {

@@ -43,15 +43,15 @@ describe.each([
     expect([left(desk, {}), left(desk, { close: { reduceOnly: true } })]).toEqual([0, 0]);
   });
 
-  test("is stopped out under a breaker's halt, and not under an operator's", () => {
+  test("is stopped out under a breaker's halt, and under an operator's", () => {
     const fall = { close: null, midTicks: MID - sign * 600 };
     expect(left("monitor: { breakers: [{ measure: drawdown, above: 0.5, grade: halt }] }", fall)).toBe(0);
-    expect(left("kill: [{ at: 3s, grade: halt }]", fall)).toBe(10);
+    expect(left("kill: [{ at: 3s, grade: halt }]", fall)).toBe(0);
   });
 
-  test("takes its profit under a breaker's halt, and not under an operator's", () => {
+  test("takes its profit under a breaker's halt, and under an operator's", () => {
     const gain = { close: null, midTicks: MID + sign * 600 };
     expect(left("monitor: { breakers: [{ measure: drawdown, above: 0.5, grade: halt }] }", gain)).toBe(0);
-    expect(left("kill: [{ at: 3s, grade: halt }]", gain)).toBe(10);
+    expect(left("kill: [{ at: 3s, grade: halt }]", gain)).toBe(0);
   });
 });

@@ -4,8 +4,8 @@ import { goingTicks } from "../model/going-price.ts";
 import { type LotMargin, MAINTENANCE_RATE, marginOfLot } from "../model/instrument-terms.ts";
 import type { Intent } from "../model/intent.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import { leverageAt } from "./budget.ts";
-import type { RiskDesk } from "./risk-desk.ts";
+import { leverageAt } from "../risk/budget.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
 
 const USUAL_MARGIN: LotMargin = { rate: MAINTENANCE_RATE, lotUnits: 0 };
 
