@@ -22,7 +22,7 @@ const latch = new KillLatch(folder);
 afterAll(() => rmSync(folder.path, { recursive: true }));
 beforeEach(() => rmSync(folder.file("kill.json"), { force: true }));
 
-const settled = () => JSON.parse(latch.text).settled;
+const settled = () => (JSON.parse(latch.text) as { settled: unknown[] }).settled;
 const killOf = (scope: LatchedKill["scope"], name: string, grade: LatchedKill["grade"] = "halt"): LatchedKill => ({
   scope,
   name,
