@@ -143,7 +143,7 @@ export class OrderRig extends UnattendedDesk {
   }
 }
 
-function liveScenario(): Scenario {
+export function liveScenario(): Scenario {
   const instruments = [{ symbol: "ETHUSDT", base: "ETH", quote: "USDT", tick: 0.01, lot: 0.0001, minNotional: 5 }];
   const venue = { name: "BINANCE", exchange: "binance", fees: { makerBps: 10, takerBps: 10 }, instruments };
   const file = { path: AGENT_FILE, name: "s", symbols: ["ETHUSDT"], layers: undefined, parameters: {}, warnings: [] };

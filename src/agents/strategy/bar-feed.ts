@@ -20,6 +20,9 @@ const RETRY_MS = 2_000;
  */
 const PAST_TRIES = 15;
 
+/** Gathered bars are kept for a warm-up, and for so many closes more, which a strategy may miss before it starts again. */
+const MISSED_BARS_MAX = 1_000;
+
 export function graceMsOf(intervalMs: number): number {
   return Math.min(GRACE_MS_MAX, intervalMs / 3);
 }
@@ -54,6 +57,10 @@ interface Source {
   untilMs: number;
   isAsking: boolean;
   trades?: BarGatherer;
+  /** The gathered bars that have been delivered, oldest first. No exchange could give them again. */
+  readonly kept: Bar[];
+  /** The most past bars that a follower has asked for. */
+  pastBars: number;
 }
 
 interface PastSpan {
@@ -121,18 +128,31 @@ export class BarFeed {
     const markets = [...request.markets, ...watched];
     const [host, closeMs] = [this.#host, this.#closeMs];
     const follower: Follower = { markets: new Set(markets), listener, past: [] };
+    const isLaterLife = this.#followers.has(agent);
     this.#followers.set(agent, follower);
     const sources = markets.map((market) => this.#sourceOf(market));
+    for (const source of sources) source.pastBars = Math.max(source.pastBars, count);
+    const keptOf = (market: Market): Bar[] => {
+      const { kept } = this.#sourceOf(market);
+      const handled = kept.findLastIndex((bar) => bar.closeMs <= sinceMs) + 1;
+      return kept.slice(Math.max(0, handled - count)).map((bar) => Object.assign({}, bar));
+    };
     const intervalMs = this.#intervalMs;
     const calendarOf = (market: Market): BarCalendar => this.#sourceOf(market).calendar;
     const endOf = (market: Market): number => calendarOf(market).periodOf(closeMs, intervalMs).startMs;
     if (host.ask === undefined) {
       follower.past = undefined;
-      const bars = markets.flatMap((market) => host.madeUpPast(market, request, endOf(market)));
+      const isMadeUp = !isLaterLife || sources.every(({ kept }) => kept.length === 0);
+      const bars = markets.flatMap((market) => {
+        const kept = isMadeUp ? [] : keptOf(market);
+        if (kept.length === 0) return host.madeUpPast(market, request, endOf(market));
+        const isWhole = kept.length < this.#sourceOf(market).kept.length;
+        return isWhole ? kept : [...host.madeUpPast(market, request, kept[0].openMs, kept[0].open), ...kept];
+      });
       const done = new Set(bars.map(({ market }) => market));
       follower.pastOf = ({ market, open }) =>
         done.size < done.add(market).size ? host.madeUpPast(market, request, endOf(market), open) : [];
-      return listener.onPast({ bars, closeMs, isMadeUp: true, calendarOf });
+      return listener.onPast({ bars, closeMs, isMadeUp, calendarOf });
     }
     const earliestMs = closeMs - PAST_BARS_MAX * this.#intervalMs;
     if (sinceMs < earliestMs) host.notice(`only the last ${PAST_BARS_MAX} missed bars are caught up`);
@@ -143,7 +163,8 @@ export class BarFeed {
       toMs: Math.min(sinceMs, closeMs),
       earliestMs: Math.max(0, earliestMs),
     };
-    const past = follower.past ?? [];
+    const past = markets.flatMap(keptOf);
+    follower.past = past;
     const loading = new Set(sources);
     const answeredVenues = new Set<string>();
     const hasOtherVenue = ({ market }: Source): boolean => [...answeredVenues].some((venue) => venue !== market.venue);
@@ -225,7 +246,7 @@ export class BarFeed {
     const calendar = this.#calendars.get(market) ?? this.#apart.get(market) ?? ALWAYS_OPEN;
     // The last candle is asked for once more, in case it is missing from the past.
     const untilMs = calendar.periodOf(this.#closeMs - 1, this.#intervalMs).startMs;
-    const source = this.#sources.get(market) ?? { market, calendar, untilMs, isAsking: false };
+    const source = this.#sources.get(market) ?? { market, calendar, untilMs, isAsking: false, kept: [], pastBars: 0 };
     this.#sources.set(market, source);
     if (this.#host.ask === undefined) this.#useTrades(source);
     return source;
@@ -327,6 +348,7 @@ export class BarFeed {
   }
 
   #load(source: Source, span: PastSpan, into: Bar[], onLoaded: (source: Source, missingFromMs?: number) => void): void {
+    if (source.trades !== undefined) return onLoaded(source);
     this.#ask(source, span, (bars, toMs) => {
       into.push(...(bars ?? []));
       const isLastTry = span.tries <= 1 && span.mayGiveUp();
@@ -381,6 +403,15 @@ export class BarFeed {
     });
   }
 
+  #keep(bar: Bar): void {
+    this.#lastBars.set(bar.market, bar);
+    const { trades, kept, pastBars } = this.#sourceOf(bar.market);
+    if (trades === undefined) return;
+    kept.push(bar);
+    // Old bars go in batches, so that keeping one costs no more than adding it.
+    if (kept.length >= pastBars + 2 * MISSED_BARS_MAX) kept.splice(0, MISSED_BARS_MAX);
+  }
+
   #deliver(untilMs = this.#host.nowMs() + this.#graceMs): void {
     const [host, closeMs] = [this.#host, this.#closeMs];
     this.#awaited.clear();
@@ -392,7 +423,7 @@ export class BarFeed {
       });
     const due = this.#bars.filter((bar) => bar.closeMs <= closeMs);
     this.#bars = this.#bars.filter((bar) => bar.closeMs > closeMs);
-    for (const bar of due) this.#lastBars.set(bar.market, bar);
+    for (const bar of due) this.#keep(bar);
     for (const { markets, listener, past, pastOf } of this.#followers.values()) {
       // Copies, because agents may change them.
       const bars = due.filter(({ market }) => markets.has(market)).map((bar) => Object.assign({}, bar));

@@ -93,6 +93,16 @@ export class WarmUp {
     return undefined;
   }
 
+  /** How much more trading time its bars need; 0 once it has them all. */
+  get missingMs(): number {
+    let missingMs = 0;
+    for (const [lengthMs, { count: needed, series }] of this.#bars) {
+      const found = series.reduce((most, { count }) => Math.max(most, count), 0);
+      missingMs = Math.max(missingMs, (needed - found) * lengthMs);
+    }
+    return missingMs;
+  }
+
   /** The first series that has had no value, by name. */
   lackOfValues(): string | undefined {
     if (this.#required.length + this.#ofTraded.size === 0) return undefined;

@@ -25,6 +25,10 @@ const table = {
   ],
   haltedByVenue: ["critical", "The exchange has halted the desk's account, so the desk sends no more orders there."],
   agentFailed: ["critical", "A strategy's code has failed. Its orders are canceled, but its stop-losses stay."],
+  positionUnattended: [
+    "warning",
+    "A strategy holds a position, and cannot decide until it has gathered enough bars again. Its stop-losses work meanwhile.",
+  ],
   exitBlocked: ["critical", "The desk cannot close a position at the moment, so the position is still open."],
   stopNotResting: [
     "warning",
