@@ -127,6 +127,8 @@ test("no order is lost by a kill, a power cut, or a second kill during the recov
   await fillHalfOfOldest();
 
   live.boot();
+  // The watcher may have canceled the orders before the desk is up.
+  await eventually(() => expect(said()).toContain("as after a power cut"));
   // No order waits at a stale price until the search has ended, whether the journal has it or not.
   await eventually(async () => expect(await read("openOrders")).toEqual([]));
   expect(said()).toMatch(/as after a power cut(?!.*had lost)/s);

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { NewOrder } from "../../src/agents/new-order.ts";
 import type { Agent, AgentFactory } from "../../src/agents/port.ts";
 import { ORDERS_AHEAD } from "../../src/desk/model/ahead-grants.ts";
+import { Side } from "../../src/model/side.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
@@ -146,6 +147,21 @@ describe("plain orders of several agents and markets", () => {
     expect(flaws).toEqual([]);
     expect(writes).toBeGreaterThan(25);
     expect(found > 0).toBe(end === "powerCut");
+  });
+
+  test("an order that is found after a power cut counts against the limits until it has ended", () => {
+    const desk = withGrants();
+    const { rig, machine, submit } = desk;
+    rig.faults.isDiskFull = true;
+    submit(1, 0, REST);
+    rig.run(0.06);
+    desk.crash("powerCut");
+    let workingLots = 0;
+    rig.onStep = () => {
+      if (rig.isRunning) workingLots = Math.max(workingLots, rig.desk.path.risk.desk.exposure.working(1, 0, Side.buy));
+    };
+    machine.restart();
+    expect([machine.found.length, workingLots]).toEqual([1, REST.qtyLots]);
   });
 
   test("the checks find a tail that is empty and yet trusted", () => {

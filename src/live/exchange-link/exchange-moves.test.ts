@@ -74,6 +74,24 @@ describe.each(["the line that has sent it", "a successor"])("%s settles a lost m
   });
 });
 
+test("a move whose answer is lost may still arrive, however old the line is", async () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  const move = () => Promise.reject(new Error("reset"));
+  const { orders, told } = lineOf({ arrivalMs: 15_000, move, order: () => Promise.resolve(RESTING) });
+  now.mockReturnValue(60_000);
+  orders.move(MOVE);
+  await turn();
+  for (const nowMs of [74_000, 76_000]) {
+    now.mockReturnValue(nowMs);
+    await orders.query(0, clientOrderId, nowMs);
+  }
+  now.mockRestore();
+  expect(told.flatMap((message) => (message.kind === "status" ? [message.terms?.mayChange] : []))).toEqual([
+    true,
+    false,
+  ]);
+});
+
 test("a move that is unanswered may change its order, however long it takes", async () => {
   const move = () => Promise.withResolvers<never>().promise;
   const { orders, told } = lineOf({ arrivalMs: -1, move, order: () => Promise.resolve(RESTING) });

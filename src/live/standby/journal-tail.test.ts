@@ -149,3 +149,19 @@ test("a tail that cannot be written says so once, and holds no order until the d
   expect(tail.isComplete).toBe(true);
   expect(failures).toEqual([expect.stringMatching(/journal\.db\.tail-1 cannot be written/)]);
 });
+
+test("the tail is not written over while the journal lacks its last entry", async () => {
+  const { grant } = await granted();
+  using database = new DatabaseSync(path());
+  const after = tailOf(path(), database)?.after ?? NaN;
+  const tail = new JournalTail(path(), grant.epoch, () => undefined);
+  const write = (number: number): void => {
+    tail.add(number, 1, JSON.stringify(entryOf(number)));
+    tail.write();
+  };
+  write(after + 1);
+  tail.onDurable(after);
+  write(after + 2);
+  tail.close();
+  expect(tailOf(path(), database)).toMatchObject({ isWhole: true, entries: [{ atNs: 1 }, { atNs: 1 }] });
+});
