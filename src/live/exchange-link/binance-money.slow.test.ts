@@ -5,6 +5,8 @@ import { BinanceConnector } from "../../connectors/binance/client/binance-connec
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
 import { openBinance } from "../../connectors/binance/client/open-binance.ts";
 import { UsdmConnector } from "../../connectors/binance/client/usdm-connector.ts";
+import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import type { Body } from "../../testing/test-exchange.ts";
 import { ExchangeTerms } from "./exchange-terms.ts";
 
 const SPOT = { exchange: "binance", product: "spot" } as const;
@@ -173,6 +175,30 @@ test("agents on opposite sides of a contract pay each other its funding, althoug
     expect(long).toBeLessThan(0n);
     expect([house, short]).toEqual([0n, -long]);
   });
+});
+
+test("a short pays each dividend once, also one that falls due while the desk is away", async () => {
+  const rig = await ConnectedDesk.open(USDM);
+  const paidAt = async (count: number): Promise<void> => {
+    const paid = await rig.exchange
+      .account()
+      .call<Body[]>("GET /fapi/v1/income", { incomeType: "SPECIAL_FUNDING_FEE" });
+    expect(paid).toHaveLength(count);
+    const { subAccounts, listing } = rig.desk.path.portfolio;
+    const quote = listing.assets.indexOf("USDT");
+    const booked = Number(subAccounts[1].funding.of(quote)) / 10 ** listing.assets.assets[quote].decimals;
+    expect(Math.abs(booked)).toBeCloseTo(-paid.reduce((sum, row) => sum + Number(row["income"]), 0), 4);
+  };
+  await rig.start();
+  rig.wanted.push({ side: "sell", priceTicks: 299_000, qtyLots: 100 });
+  await eventually(() => expect(rig.fillLots).toEqual([100]));
+  rig.exchange.inject("dividend symbol=ETHUSDT percent=2");
+  await eventually(() => paidAt(1));
+  await rig.stop();
+  rig.exchange.inject("dividend symbol=ETHUSDT percent=2");
+  await rig.start();
+  await eventually(() => paidAt(2));
+  expect(summarizeDesk(rig.desk).mismatches).toEqual({});
 });
 
 test("a position that was closed and opened again while the desk was dead is two trades", async () => {
