@@ -31,13 +31,20 @@ const TABLES = `
 `;
 /** The time up to which each perpetual's funding is paid. Earlier releases ignore this table, so the format stays. */
 const FUNDED_TABLE = "CREATE TABLE IF NOT EXISTS funded (symbol TEXT PRIMARY KEY, until_ms REAL NOT NULL) STRICT";
+/** One row: when a desk last followed the market, and up to when the resting orders have met all of its prices. */
+const WATCHED_TABLE =
+  "CREATE TABLE IF NOT EXISTS watched (id INTEGER PRIMARY KEY, seenMs REAL NOT NULL, metMs REAL NOT NULL) STRICT";
 const ONE = 10n ** BigInt(FINEST_DECIMALS);
 
 /** Its `orderId` is its client id. */
 export interface PaperOrder
   extends ExchangeOrder, Pick<ExchangeOrderRequest, "timeInForce" | "stop" | "reduceOnly" | "cancelsOwn"> {
   readonly isTriggered?: true;
+  /** When it got its prices. Earlier releases have not noted it. */
+  readonly placedMs?: number;
 }
+
+type Watched = Readonly<Record<"seenMs" | "metMs", number>>;
 
 interface PaperPayment extends FundingPayment {
   /** The sum of the rates of its time that are paid with it or before it. Earlier releases have not noted that. */
@@ -65,6 +72,7 @@ export class PaperAccount {
         for (const [asset, amount] of Object.entries(cash)) this.#add(asset, finest(amount));
       });
       database.exec(FUNDED_TABLE);
+      database.exec(WATCHED_TABLE);
       this.name = String(database.prepare("SELECT name FROM account").get()?.["name"]);
     } catch (error) {
       database.close();
@@ -81,6 +89,21 @@ export class PaperAccount {
   /** Oldest first. */
   get openOrders(): PaperOrder[] {
     return this.#bodies("orders WHERE closed_ms IS NULL ORDER BY rowid");
+  }
+
+  get watched(): Watched | undefined {
+    return this.#database.prepare("SELECT seenMs, metMs FROM watched").get() as Watched | undefined;
+  }
+
+  /** When an order last ended, as each does that a stop follows or replaces. */
+  get lastChangeMs(): number | undefined {
+    return (
+      (this.#database.prepare("SELECT max(closed_ms) AS ms FROM orders").get()?.["ms"] as number | null) ?? undefined
+    );
+  }
+
+  watch({ seenMs, metMs }: Watched): void {
+    this.#database.prepare("INSERT OR REPLACE INTO watched VALUES (1, ?, ?)").run(seenMs, metMs);
   }
 
   order({ orderId, clientOrderId }: OrderReference): PaperOrder | undefined {

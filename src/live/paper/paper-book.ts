@@ -7,6 +7,9 @@ import { QueueAdvances } from "../../venues/paper/queue-advances.ts";
 import { nearestSteps } from "../../connectors/remote/exchange-amounts.ts";
 import type { PaperOrder } from "./paper-account.ts";
 
+/** A stop that waits at the desk sends its order within this time of the trade that has fired it. */
+const FIRED_MS = 1_000;
+
 export interface PaperMatch extends PriceLevel {
   readonly isMaker: boolean;
 }
@@ -26,6 +29,8 @@ interface Working {
   /** Where it, or its target, rests. */
   readonly limitTicks: Ticks | undefined;
   readonly triggerTicks: Ticks | undefined;
+  /** The price of the trade that has fired it. It takes nothing at a better one. */
+  firedTicks?: Ticks | undefined;
   aheadLots: Lots;
   readonly advances: QueueAdvances;
 }
@@ -33,7 +38,8 @@ interface Working {
 /**
  * Fills an account's orders against a real market that does not see them. A taker walks the book, and what it takes is
  * gone until a frame names the level again. A resting order queues behind the level's lots, and is filled by trades
- * that reach it or by a book that crosses it. A stop triggers on a trade.
+ * that reach it or by a book that crosses it. A stop triggers on a trade, and gets no better price than that trade's:
+ * the book comes by another stream, and may be older or newer.
  */
 export class PaperBook {
   readonly #market: FollowedBook;
@@ -42,6 +48,7 @@ export class PaperBook {
   /** By the taker's side, then by price. */
   readonly #taken = [new Map<Ticks, Lots>(), new Map<Ticks, Lots>()];
   #lastTicks: Ticks | undefined;
+  #lastTradeMs = -Infinity;
 
   constructor(market: FollowedBook, host: PaperBookHost, open: readonly PaperOrder[]) {
     this.#market = market;
@@ -53,6 +60,8 @@ export class PaperBook {
   submit(order: PaperOrder): PaperOrder {
     const working = this.#workingOf(order);
     const { stop, timeInForce } = order;
+    const mayBeFired = order.cancelsOwn && stop === undefined && timeInForce === "IOC";
+    if (mayBeFired && Date.now() - this.#lastTradeMs < FIRED_MS) working.firedTicks = this.#lastTicks;
     const matches = this.#matchesOf(working);
     if (this.#roomOf(working) === 0) throw refusal("reduceOnlyWouldIncrease");
     if (this.#isReached(working) || (stop !== undefined && matches.length > 0)) throw refusal("stopWouldTrigger");
@@ -80,6 +89,12 @@ export class PaperBook {
     this.#working.delete(orderId);
   }
 
+  /** Takes the new state of an order that was changed elsewhere. */
+  renew(order: PaperOrder): void {
+    if (order.status === "open") this.#working.set(order.orderId, this.#workingOf(order));
+    else this.forget(order);
+  }
+
   onEvent(event: MarketEvent): void {
     if (event.kind === "trade") this.#onTrade(event);
     else if (event.kind === "bookDelta") this.#onDelta(event);
@@ -88,8 +103,10 @@ export class PaperBook {
     for (const working of this.#byPriority()) {
       const { limitTicks = 0, order } = working;
       if (this.#isReached(working)) {
-        const triggered = this.#workingOf({ ...order, isTriggered: true });
+        const triggered = { ...this.#workingOf({ ...order, isTriggered: true }), firedTicks: this.#lastTicks };
         this.#take(triggered, this.#matchesOf(triggered));
+        // What is left of a stop with a limit now rests there like any order.
+        if (Number.isFinite(triggered.limitTicks)) triggered.firedTicks = undefined;
       } else if (event.kind !== "trade") {
         const matches = this.#matchesOf(working);
         if (matches.length > 0) this.#take(working, matches, Number.isFinite(limitTicks) ? limitTicks : undefined);
@@ -114,6 +131,7 @@ export class PaperBook {
 
   #onTrade({ priceTicks, qtyLots, aggressor, eventNs }: TradeEvent): void {
     this.#lastTicks = priceTicks;
+    this.#lastTradeMs = Date.now();
     let leftLots = qtyLots;
     for (const working of this.#byPriority()) {
       const { side, sign, limitTicks = Infinity, advances } = working;
@@ -137,7 +155,7 @@ export class PaperBook {
     this.#record(
       working,
       levels.map(({ priceTicks, lots }) => ({
-        priceTicks: restsAt ?? priceTicks,
+        priceTicks: restsAt ?? takerTicks(working, priceTicks),
         lots,
         isMaker: restsAt !== undefined,
       })),
@@ -158,7 +176,12 @@ export class PaperBook {
   #matchesOf(working: Working): PriceLevel[] {
     const { side, sign, limitTicks } = working;
     const best = this.#market.levels(otherThan(side), 1).at(0);
-    if (limitTicks === undefined || best === undefined || sign * best.priceTicks > sign * limitTicks) return [];
+    if (
+      limitTicks === undefined ||
+      best === undefined ||
+      sign * takerTicks(working, best.priceTicks) > sign * limitTicks
+    )
+      return [];
     const matches: PriceLevel[] = [];
     let leftLots = this.#roomOf(working);
     for (const { priceTicks, lots: shownLots } of this.#market.levels(otherThan(side), Infinity)) {
@@ -204,6 +227,10 @@ export class PaperBook {
       advances: new QueueAdvances(),
     };
   }
+}
+
+function takerTicks({ sign, firedTicks }: Working, shownTicks: Ticks): Ticks {
+  return firedTicks === undefined || sign * shownTicks > sign * firedTicks ? shownTicks : firedTicks;
 }
 
 function otherThan(side: Side): Side {

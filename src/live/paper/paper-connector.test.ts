@@ -1,27 +1,33 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { createInstrument } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
-import type { ExchangeOrderRequest } from "../../connectors/connector.ts";
+import type { AccountListener, Exchange, ExchangeOrderRequest } from "../../connectors/connector.ts";
 import { withFeeUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { PaperConnector } from "./paper-connector.ts";
 
 const FILTERS = { symbol: "XUSD", base: "X", quote: "USD", tick: "1", lot: "1", makerFee: "0.001", takerFee: "0.002" };
 
 /** An account of 10,000 USD, at a book with ten lots each at 98, 99, 101 and 102. */
-async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(tmpdir(), "paper-")) } = {}) {
+async function open({
+  isContract = false,
+  lot = "1",
+  folder = mkdtempSync(join(tmpdir(), "paper-")),
+  exchange = {},
+} = {}) {
   const moves = isContract ? "always" : "unfilled";
   const terms = { file: join(folder, "paper.db"), cash: { USD: "10000" }, chargesBoughtAsset: true };
   const connector = new PaperConnector(
-    { instruments: () => Promise.resolve([{ ...FILTERS, isContract, moves }]) },
+    { instruments: () => Promise.resolve([{ ...FILTERS, isContract, moves }]), ...exchange },
     terms,
     [{ ...FILTERS, lot }],
   );
   onTestFinished(() => connector.close().then(() => rmSync(folder, { recursive: true, force: true })));
-  await connector.describe();
+  const { caveats } = await connector.describe();
+  await connector.listen({ onOrder: () => undefined, onFill: () => undefined } as unknown as AccountListener);
   const bids = [99, 98].map((priceTicks) => ({ priceTicks, lots: 10 }));
   const asks = [101, 102].map((priceTicks) => ({ priceTicks, lots: 10 }));
   const book = {
@@ -34,6 +40,7 @@ async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(t
   let orders = 0;
   return {
     folder,
+    caveats,
     connector,
     see,
     bids,
@@ -155,4 +162,87 @@ test.each([
 ])("with a typed lot of %s the account trades in lots of %s", async (lot, traded) => {
   const { connector } = await open({ lot });
   expect(await connector.filters()).toMatchObject([{ lot: traded }]);
+});
+
+test("a stop gets no better price than the trade that has fired it, wherever it has waited", async () => {
+  const { submit, sold, fills } = await open();
+  await submit("sell", "2", "1", { stop: { triggerPrice: "97" } });
+  await submit("sell", "3", "1", { stop: { triggerPrice: "97", limitPrice: "96" } });
+  sold(1, 95);
+  await submit("sell", "4", "90", { timeInForce: "IOC", cancelsOwn: true });
+  expect(await fills()).toEqual(["2@95", "4@95"]);
+});
+
+const NOON_MS = Date.UTC(2025, 0, 1, 12);
+type Prices = readonly [open: number, high: number, low: number, close: number];
+const QUIET: Prices = [100, 101, 99, 100];
+
+/** At 12:00:30 a desk buys 5 contracts, places a stop at 95 with a target at 110, and ends. It starts again within the last of these minutes. */
+async function returnAfter(minutes: readonly Prices[], more: Partial<Exchange> = {}, side: "buy" | "sell" = "buy") {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"], now: NOON_MS + 30_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  const all = minutes.map(([first, high, low, close], at) => {
+    return { openMs: NOON_MS + at * 60_000, open: first, high, low, close, volume: 1 };
+  });
+  const candles: Exchange["candles"] = (_, { fromMs, toMs }) =>
+    Promise.resolve(all.filter(({ openMs }) => openMs >= fromMs && openMs < toMs && openMs + 60_000 <= Date.now()));
+  const exchange = { candles, ...more };
+  const before = await open({ isContract: true, exchange });
+  const isLong = side === "buy";
+  await before.submit(side, "5", isLong ? "101" : "99");
+  const stop = isLong ? { triggerPrice: "95", targetPrice: "110" } : { triggerPrice: "105", targetPrice: "90" };
+  await before.submit(isLong ? "sell" : "buy", "5", "1", { stop, reduceOnly: true });
+  await before.connector.holdings();
+  await before.connector.close();
+  vi.setSystemTime(NOON_MS + minutes.length * 60_000 - 20_000);
+  const after = await open({ isContract: true, exchange, folder: before.folder });
+  const exits = async (): Promise<string[]> =>
+    (await after.connector.fills("XUSD", { orderId: "o2" })).map(
+      ({ qty, price, timeMs }) => `${qty}@${price} ${new Date(timeMs).toISOString().slice(11, 19)}`,
+    );
+  return { ...after, exits };
+}
+
+test.each<[string, Prices[], string[]]>([
+  ["a fall that has recovered fires the stop", [QUIET, QUIET, [100, 100, 80, 100]], ["5@95 12:02:00"]],
+  ["a gap fills at the open", [QUIET, [90, 100, 85, 100]], ["5@90 12:01:00"]],
+  ["a candle that touches both takes the stop", [QUIET, [100, 120, 90, 120]], ["5@95 12:01:00"]],
+  ["a target fills before a later fall", [QUIET, [100, 111, 99, 100], [100, 100, 80, 90]], ["5@110 12:01:00"]],
+  ["a touch does not fill a target", [QUIET, [100, 110, 99, 100]], []],
+  ["a low that may be older than the stop fires nothing", [[90, 100, 90, 100], QUIET], []],
+  ["the close of that minute does", [[100, 100, 90, 92], QUIET], ["5@92 12:00:59"]],
+])("while the desk is away, %s", async (_, minutes, exits) => {
+  const after = await returnAfter([...minutes, QUIET]);
+  expect(await after.exits()).toEqual(exits);
+  expect(await after.connector.openOrders("XUSD")).toHaveLength(1 - exits.length);
+});
+
+test("a short's stop meets those candles too, and the minute of the start once it has closed", async () => {
+  const { exits, sold, balances } = await returnAfter([QUIET, QUIET, [100, 120, 80, 100]], {}, "sell");
+  expect(await exits()).toEqual([]);
+  await vi.advanceTimersByTimeAsync(25_000);
+  sold(1, 130);
+  expect(await exits()).toEqual(["5@105 12:03:05"]);
+  // It has lost 30, and paid 0.99 and 1.05 in fees.
+  expect(await balances()).toEqual({ USD: "9967.96" });
+});
+
+test("a position that was stopped while the desk was away pays no later funding", async () => {
+  const rates = [1, 3].map((minute) => ({ timeMs: NOON_MS + minute * 60_000, rate: 0.01, markPrice: 100 }));
+  const more = { fundingStepMs: 60_000, fundingRates: () => Promise.resolve(rates) };
+  const { connector } = await returnAfter([QUIET, QUIET, [100, 100, 80, 100], QUIET, QUIET], more);
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(await connector.funding(0)).toMatchObject([{ timeMs: rates[0].timeMs }]);
+});
+
+test("hours stand in for minutes that the exchange no longer has, and without either the start warns", async () => {
+  const minutes = Array.from({ length: 200 }, () => QUIET);
+  const candles: Exchange["candles"] = (_, { intervalMs }, onCut) => {
+    if (intervalMs === 60_000) onCut?.("too old");
+    const hour = { openMs: NOON_MS + 3_600_000, open: 100, high: 100, low: 80, close: 100, volume: 1 };
+    return Promise.resolve(intervalMs === 60_000 ? [] : [hour]);
+  };
+  expect(await (await returnAfter(minutes, { candles })).exits()).toEqual(["5@95 13:00:00"]);
+  const { caveats } = await returnAfter(minutes, { candles: () => Promise.reject(new Error("in maintenance")) });
+  expect(caveats?.[0]).toMatch(/XUSD have NOT met the prices.*in maintenance/);
 });

@@ -36,6 +36,7 @@ import { fixedFeesOf, OrderFee } from "../../model/order-fee.ts";
 import { Side } from "../../model/side.ts";
 import { withFeeRates } from "../../connectors/remote/fee-rates.ts";
 import { checkMaySend, type MaySend } from "../../connectors/connector-error.ts";
+import { PaperAbsence } from "./paper-absence.ts";
 
 /** How far behind the desk's last question about fills the history is kept. */
 const HISTORY_MS = DAY_MS;
@@ -61,6 +62,7 @@ export class PaperConnector implements Connector {
   readonly #markets = new Map<string, FollowedBook>();
   /** Undefined where the exchange lists no rates. */
   readonly #funding: PaperFunding | undefined;
+  readonly #absence: PaperAbsence;
   readonly #maySend: MaySend;
   #filters: readonly InstrumentFilters[] = [];
   #lastFillId = 0;
@@ -72,6 +74,16 @@ export class PaperConnector implements Connector {
     this.#exchange = exchange;
     this.#terms = terms;
     this.#account = new PaperAccount(terms);
+    this.#absence = new PaperAbsence({
+      account: this.#account,
+      candles: exchange.candles?.bind(exchange),
+      mayFill: () => maySend?.() !== false,
+      record: (order, matches, instrument, timeMs) => {
+        const after = this.#record(order, matches, instrument, timeMs);
+        this.#books.get(order.symbol)?.renew(after);
+      },
+      notice: (text) => this.#listener?.onNotice?.(text),
+    });
     this.#funding =
       exchange.fundingRates &&
       new PaperFunding({
@@ -95,16 +107,22 @@ export class PaperConnector implements Connector {
 
   async describe(): Promise<AccountFacts> {
     const instruments = await this.filters();
+    await this.#absence.catchUp(
+      instruments.map((each) => Object.assign({}, each, { tick: this.#gridOf(each, "tick") })),
+    );
     const facts = { account: this.#account.name, withdrawalRights: [], instruments };
     const unpaid = this.#unpaidNames;
-    if (unpaid === undefined) return facts;
-    return { ...facts, caveats: [`paper pays no funding on ${unpaid}, since the exchange lists no past rates`] };
+    const caveats = [...this.#absence.warnings];
+    if (unpaid !== undefined)
+      caveats.push(`paper pays no funding on ${unpaid}, since the exchange lists no past rates`);
+    return caveats.length === 0 ? facts : { ...facts, caveats };
   }
 
   fundingWarnings(): readonly string[] {
     const unpaid = this.#unpaidNames;
-    if (unpaid === undefined) return this.#funding?.warnings ?? [];
+    if (unpaid === undefined) return [...this.#absence.warnings, ...(this.#funding?.warnings ?? [])];
     return [
+      ...this.#absence.warnings,
       `No funding was paid on ${unpaid}, since the exchange lists no past rates. A real account pays or receives it.`,
     ];
   }
@@ -114,7 +132,7 @@ export class PaperConnector implements Connector {
     if (listed.length > 0)
       this.#filters = listed.map((filters) => ({
         ...withFeeRates(filters, this.#ratesOf(filters)),
-        lot: this.#lotOf(filters),
+        lot: this.#gridOf(filters, "lot"),
       }));
     return this.#filters;
   }
@@ -136,6 +154,7 @@ export class PaperConnector implements Connector {
       filledQty: "0",
       status: "open",
       isStop: stop !== undefined,
+      placedMs: this.nowMs(),
     });
   }
 
@@ -148,7 +167,7 @@ export class PaperConnector implements Connector {
       throw new ConnectorError("refused", "no such order can be moved", { reason: "unknownOrder" });
     if (moves === undefined || order.timeInForce !== "postOnly")
       throw new ConnectorError("refused", "the exchange moves no such order", { reason: "invalidFlags" });
-    return this.#bookFor(to).move({ ...order, price: to.price, qty: to.qty });
+    return this.#bookFor(to).move({ ...order, price: to.price, qty: to.qty, placedMs: this.nowMs() });
   }
 
   async cancel(reference: OrderReference): Promise<ExchangeOrder> {
@@ -181,6 +200,7 @@ export class PaperConnector implements Connector {
   }
 
   holdings(): Promise<ExchangeHoldings> {
+    if (this.#listener !== undefined) this.#unlessDiskFails(() => this.#absence.onWatched());
     const positions = this.#filters
       .filter(({ isContract }) => isContract === true)
       .map(({ symbol }) => this.#account.position(symbol));
@@ -194,20 +214,27 @@ export class PaperConnector implements Connector {
   onMarketEvent(event: MarketEvent, market: FollowedBook): void {
     if (this.#maySend?.() === false) return;
     const { symbol } = market.instrument;
-    try {
+    this.#unlessDiskFails(() => {
       if (event.kind === "bookSnapshot" && !this.#books.has(symbol)) this.#books.set(symbol, this.#openBook(market));
       if (event.kind === "markPrice") this.#funding?.onMark(symbol, event.markTicks);
       this.#books.get(symbol)?.onEvent(event);
+    });
+  }
+
+  close(): Promise<void> {
+    this.#absence.close();
+    this.#funding?.close();
+    this.#account.close();
+    return Promise.resolve();
+  }
+
+  #unlessDiskFails(write: () => void): void {
+    try {
+      write();
     } catch (error) {
       if (!(error instanceof Error && "errcode" in error)) throw error;
       this.#listener?.onNotice?.(`nothing is filled while the paper account cannot be written: ${error.message}`);
     }
-  }
-
-  close(): Promise<void> {
-    this.#funding?.close();
-    this.#account.close();
-    return Promise.resolve();
   }
 
   /** The perpetuals that cannot be paid their funding, in words. */
@@ -216,10 +243,11 @@ export class PaperConnector implements Connector {
     return unpaid.length === 0 ? undefined : namesText(unpaid.map(({ symbol }) => symbol));
   }
 
-  /** On paper no fill comes in a finer lot, so a scenario may choose a multiple of the exchange's. */
-  #lotOf({ symbol, lot }: InstrumentFilters): string {
-    const typed = this.#typed.find((each) => each.symbol === symbol)?.lot ?? lot;
-    return Number(lot) > 0 && isOnGrid(typed, lot) ? typed : lot;
+  /** On paper no fill comes in a finer step, so a scenario may choose a multiple of the exchange's. */
+  #gridOf(filters: InstrumentFilters, step: "tick" | "lot"): string {
+    const listed = filters[step];
+    const typed = this.#typed.find(({ symbol }) => symbol === filters.symbol)?.[step] || listed;
+    return Number(listed) > 0 && isOnGrid(typed, listed) ? typed : listed;
   }
 
   /** The book that is to take an order. @throws {ConnectorError} if it cannot now, or not at that price */
@@ -302,7 +330,12 @@ export class PaperConnector implements Connector {
     return order;
   }
 
-  #record(before: PaperOrder, matches: readonly PaperMatch[], instrument: Instrument): PaperOrder {
+  #record(
+    before: PaperOrder,
+    matches: readonly PaperMatch[],
+    instrument: Instrument,
+    timeMs = this.nowMs(),
+  ): PaperOrder {
     // A watcher may have canceled it, or a successor filled it.
     const stored = this.#account.order(before);
     if (stored !== undefined && (stored.status !== "open" || stored.filledQty !== before.filledQty)) return stored;
@@ -320,7 +353,7 @@ export class PaperConnector implements Connector {
       filledQty = decimalSum(filledQty, qty);
       // Agents get it as a number, which must not repeat after a restart.
       const fillId = String((this.#lastFillId = Math.max(this.#lastFillId + 1, this.nowMs() * 1_000)));
-      return { symbol, fillId, orderId, clientOrderId, side, price, qty, ...fee, isMaker, timeMs: this.nowMs() };
+      return { symbol, fillId, orderId, clientOrderId, side, price, qty, ...fee, isMaker, timeMs };
     });
     const order = {
       ...before,
