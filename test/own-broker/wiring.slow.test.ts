@@ -26,7 +26,9 @@ test("a new broker passes its check flight, and the watcher and kill use the des
   const desk = broker.startDesk();
   await expect.poll(working).toHaveLength(1);
   place.write("bank.ts", "export default {");
-  expect((await place.run("adopt", "loop.mjs", "--desk", "desk")).stderr).toContain("bank.ts: its import threw");
+  expect((await place.run("adopt", "loop.mjs", "bank.ts", "--desk", "desk")).stderr).toContain(
+    "bank.ts: its import threw",
+  );
   const folder = new DeskFolder(place.file("desk"));
   process.kill(readHeartbeat(folder)?.pid ?? NaN, "SIGSTOP");
   await desk.finds(/watcher of loop: .*canceled/);

@@ -3,13 +3,20 @@ import { withConsole } from "../../backtest/host/agent-console.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { type CodeRecord, findCode, writeCode } from "../../live/code/code-record.ts";
+import {
+  type CodeRecord,
+  findCode,
+  isOfStrategy,
+  readCode,
+  versionName,
+  writeCode,
+} from "../../live/code/code-record.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { changedFiles, findAgent } from "../../live/code/kept-agents.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { findContact } from "../../live/desk/venue-contact.ts";
 import { openAnyExchange } from "../../live/exchange-link/open-any-exchange.ts";
-import { pinCode } from "../../runs/code/kept-code.ts";
+import { pinCode, viewOf } from "../../runs/code/kept-code.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
@@ -19,59 +26,115 @@ import { readDeskScenario } from "../trade/live-scenario.ts";
 import { keyWarnings, takeFiles } from "../trade/start-code.ts";
 import { isScenarioFile, isStrategyFile } from "../trade/strategy-options.ts";
 import { findDesk } from "./find-desk.ts";
-import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import { type NamedAgents, withAdopted } from "../../live/code/adopted-agents.ts";
+import { isFile } from "../../runs/code/source-files.ts";
 
-/** `tradeswarm adopt <file>`. It loads the very copy that it leaves, so a half-saved file is refused. @returns the exit code */
-export async function adoptCommand(file: string, options: { readonly desk?: string | undefined }): Promise<number> {
+export interface AdoptOptions {
+  readonly desk?: string | undefined;
+  readonly previous?: boolean | undefined;
+}
+
+/** `tradeswarm adopt`. It loads the very copy that it leaves, so a half-saved file is refused. @returns the exit code */
+export async function adoptCommand(files: readonly string[], options: AdoptOptions): Promise<number> {
+  if (files.length > 0 === (options.previous === true))
+    throw new UserError("expected either the files to adopt, as in tradeswarm adopt dip.ts, or --previous");
   const folder = findDesk(options.desk);
-  const kept = findCode(folder, "live") ?? findCode(folder, "paper");
-  const code = DeskCode.ofFiles(file);
-  const isOfList = (kept?.agents.length ?? 0) > 1 && isStrategyFile(kept?.file ?? "");
-  const check = !isOfList && (await isScenarioFile([file])) ? checkScenario : checkStrategy;
-  await withConsole("stderr", () => check(code, folder, kept)).finally(() => pinCode(undefined));
-  writeCode(folder, "adopted", code.record);
-  for (const warning of keyWarnings(code)) process.stderr.write(`warning: ${warning}\n`);
-  const changed = [...changedTexts(kept, code.record), ...changedFiles(kept?.agents ?? [], code.agents)];
+  const account = findCode(folder, "live") === undefined ? "paper" : "live";
+  const kept = findCode(folder, account);
+  const record = await withConsole("stderr", async () => {
+    const chosen = files.length === 0 ? previousCode(folder, account) : await codeOfFiles(files, folder, kept);
+    await checkLoading(chosen, folder);
+    return chosen;
+  }).finally(() => pinCode(undefined));
+  writeCode(folder, "adopted", record);
+
+  const changed = [...changedTexts(kept, record), ...changedFiles(kept?.agents ?? [], record.agents)];
   const what = changed.length === 0 ? "nothing has changed" : `changed: ${changed.join(", ")}`;
-  createTerminal({}).out(printable(`${file} is adopted (${what}). Restart the desk's command or service to trade it.`));
+  const subject = files.length === 0 ? "The previous code" : files.join(", ");
+  const instead = kept === undefined || changed.length === 0 ? "" : ` in place of ${versionName(kept)}`;
+  createTerminal({}).out(
+    printable(
+      `${subject} ${files.length > 1 ? "are" : "is"} adopted (${what}). Restart the desk's command or service to trade this version, ${versionName(record)}${instead}.`,
+    ),
+  );
   return ExitCode.ok;
 }
 
-async function checkStrategy(code: DeskCode, folder: DeskFolder, kept: CodeRecord | undefined): Promise<void> {
-  const { file } = code;
-  if (kept !== undefined && findAgent(kept.agents, kept.file) === undefined)
-    throw new UserError(`${folder.path} was started with a scenario: expected ${kept.file}, found ${file}`);
-  if (kept !== undefined && findAgent(kept.agents, file) === undefined)
-    throw new UserError(`${folder.path} trades another strategy: expected ${kept.file}, found ${file}`);
-  // One member stands for its whole swarm, so that the next start finds all of them confirmed.
-  if (kept === undefined || kept.agents.length === 1) takeFiles(code, [file]);
-  else if (isSwarmFile(kept.file)) takeFiles(code, [kept.file]);
-  else
-    takeFiles(
-      code,
-      kept.agents.map(({ name }) => name),
+function previousCode(folder: DeskFolder, account: "live" | "paper"): CodeRecord {
+  const previous = readCode(folder, `${account}Previous`);
+  if (previous === undefined)
+    throw new UserError(
+      `${folder.path} has kept no previous version. Name the files to go back to, which may be among its copies in ${folder.file("code")}`,
     );
+  process.stderr.write(`The previous code was read from your files at ${new Date(previous.readMs).toISOString()}.\n`);
+  return { ...previous, readMs: Date.now(), texts: isOfStrategy(previous) ? [] : previous.texts };
+}
+
+async function codeOfFiles(
+  files: readonly string[],
+  folder: DeskFolder,
+  kept: CodeRecord | undefined,
+): Promise<CodeRecord> {
+  const missing = files.find((file) => !isFile(file));
+  if (missing !== undefined) throw new UserError(`there is no file ${resolve(missing)}`);
+  const code = DeskCode.ofFiles(files[0]);
+  const isOnStrategyDesk = kept !== undefined && isOfStrategy(kept);
+  const isKnown = isOnStrategyDesk && findAgent(kept.agents, code.file) !== undefined;
+  if (!isKnown && (await isScenarioFile(files))) {
+    const { desks } = await readDeskScenario(code.file, code);
+    if (kept?.desk !== undefined && desks.every(({ name }) => name !== kept.desk))
+      throw new UserError(`${code.file} has no desk ${kept.desk}, which trades from ${folder.path}`);
+    warnOfKeys(code);
+    return { ...code.record, file: kept === undefined || isOnStrategyDesk ? code.file : kept.file };
+  }
+  if (kept !== undefined && !isOnStrategyDesk)
+    throw new UserError(`${folder.path} was started with a scenario: expected ${kept.file}, found ${files.join(", ")}`);
+
+  const given = files.map((file) => readNamed(file));
+  if (kept === undefined) return { ...code.record, agents: given.flat() };
+  // What was adopted before still waits, as far as these files do not replace it.
+  const waiting = findCode(folder, "adopted");
+  const earlier = waiting !== undefined && isOfStrategy(waiting) ? waiting : kept;
+  return { ...code.record, file: earlier.file, agents: withAdopted(earlier, given) };
+}
+
+function readNamed(file: string): NamedAgents {
+  const code = DeskCode.ofFiles(file);
+  takeFiles(code, [file]);
+  if (isSwarmFile(file)) code.takeAgents(Object.values(readSwarmFile(file).brokerFiles ?? {}));
+  warnOfKeys(code);
+  const [first, ...named] = code.agents;
+  return [first, ...named];
+}
+
+function warnOfKeys(code: DeskCode): void {
+  for (const warning of keyWarnings(code)) process.stderr.write(`warning: ${warning}\n`);
+}
+
+/** Loads the code as the next start will. */
+async function checkLoading(record: CodeRecord, folder: DeskFolder): Promise<void> {
+  const code = DeskCode.ofRecord(record, folder);
+  if (!isOfStrategy(record)) {
+    const scenario = await readDeskScenario(code.file, code);
+    await checkBrokers(exchangesOf(scenario));
+    await loadFiles({ ...scenario, recorded: undefined }, code.file, undefined);
+    return;
+  }
+  const names = record.agents.map(({ name }) => name);
+  code.takeAgents(names);
+  const members = isSwarmFile(code.file) ? readSwarmFile(code.file).members : [];
+  const absent = members.map(({ file }) => viewOf(file).original).find((file) => !names.includes(file));
+  if (absent !== undefined)
+    throw new UserError(`the member ${basename(absent)} is not beside the adopted swarm's file`);
   const contact = findContact(folder);
   const exchanges = contact !== undefined && "exchanges" in contact ? contact.exchanges : [];
-  const brokerFiles = exchanges.flatMap(({ brokerFile }) => brokerFile ?? []);
-  code.takeAgents(brokerFiles);
-  code.pin(folder);
   await checkBrokers(exchanges);
-  for (const { name } of code.agents.filter(
-    (agent) => isStrategyFile(agent.name) && !brokerFiles.includes(agent.name),
-  )) {
+  const brokerFiles = exchanges.map(({ brokerFile }) => brokerFile);
+  for (const name of names.filter((each) => isStrategyFile(each) && !brokerFiles.includes(each))) {
     await loadFreshAgent(name);
     if (isPythonFile(name)) (await import("../../runs/python/python-agent.ts")).checkPythonFile(name);
   }
-}
-
-async function checkScenario(code: DeskCode, folder: DeskFolder, kept: CodeRecord | undefined): Promise<void> {
-  const scenario = await readDeskScenario(code.file, code);
-  if (kept?.desk !== undefined && scenario.desks.every(({ name }) => name !== kept.desk))
-    throw new UserError(`${code.file} has no desk ${kept.desk}, which trades from ${folder.path}`);
-  code.pin(folder);
-  await checkBrokers(exchangesOf(scenario));
-  await loadFiles({ ...scenario, recorded: undefined }, resolve(code.file), undefined);
 }
 
 /** Opens the user's own brokers from the pinned copy. */

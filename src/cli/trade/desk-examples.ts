@@ -53,7 +53,10 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
     ["tradeswarm give-up SOLUSDT --price 0", "write off a delisted coin"],
     ["tradeswarm give-up ETHUSDT --of dip --price 2997", "books a sale by hand as the end of dip's position"],
   ],
-  adopt: [["tradeswarm adopt dip.ts", "after its next restart, the service trades the edited file"]],
+  adopt: [
+    ["tradeswarm adopt dip.ts", "after its next restart, the service trades the edited file"],
+    ["tradeswarm adopt --previous", "go back one version"],
+  ],
   "reset-peak": [["tradeswarm reset-peak", "lets you trade again after hitting the drawdown limit"]],
   switch: [
     ["tradeswarm switch trends enabled", "lets the strategy trade"],

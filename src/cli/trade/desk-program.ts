@@ -18,6 +18,7 @@ import type { WatchCommandOptions } from "../operate/watch-command.ts";
 import { addStrategyFlags, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
 import { withExchangeFlags } from "./exchange-options.ts";
 import { sharedOption } from "../shell/shared-options.ts";
+import type { AdoptOptions } from "../operate/adopt-command.ts";
 
 /** Commands around a desk that is a process of its own. */
 export function addDeskCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
@@ -245,11 +246,12 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
 
   command("adopt")
     .description("confirm edited code for the next start of a desk that runs with --kept-code, or of its standby")
-    .argument("<scenario>", "the desk's scenario, strategy or swarm file; for a list of files, any of them")
+    .argument("[files...]", "the desk's scenario or swarm, or some of its strategies' files, from any folder")
+    .option("--previous", "go back to the code that the desk traded before its last change")
     .addOption(desk)
-    .action(async (file: string, options: { readonly desk?: string }) => {
+    .action(async (files: string[], options: AdoptOptions) => {
       const { adoptCommand } = await import("../operate/adopt-command.ts");
-      exitWith(await adoptCommand(file, options));
+      exitWith(await adoptCommand(files, options));
     });
 
   command("reset-peak")

@@ -20,7 +20,7 @@ export function codePlaceOf(folder: DeskFolder, { paper }: Pick<LiveCommandOptio
 export function codeOfStart(file: string, folder: DeskFolder, options: LiveCommandOptions): DeskCode {
   const place = codePlaceOf(folder, options);
   if (options.keptCode === true || CULPRITS.length > 0) return DeskCode.ofDesk(file, place, "kept");
-  return options.standby === true ? DeskCode.ofDesk(file, place, "fromFile") : DeskCode.ofFiles(file);
+  return options.standby === true ? DeskCode.ofDesk(file, place, "fromFile") : DeskCode.ofPerson(file, folder);
 }
 
 /** Takes a strategy's file, a list of them, or a swarm's file and then the members that it names. @throws {UserError} */
@@ -47,7 +47,7 @@ export function openCode(code: DeskCode, folder: DeskFolder): void {
 function differenceText(code: DeskCode, folder: DeskFolder): string | undefined {
   const names = code.differences();
   if (names.length === 0) return undefined;
-  const adopt = commandLine(["adopt", code.file, "--desk", resolve(folder.path)]);
+  const adopt = commandLine(["adopt", ...code.ownFiles, "--desk", resolve(folder.path)]);
   const verb = names.length === 1 ? "differs" : "differ";
   const advice = code.areEditsAdopted(folder)
     ? "The edit is adopted, and waits for a restart of the command or the service"

@@ -13,6 +13,7 @@ import { journalStateOf } from "../../live/desk/migrate-folder.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { codeOfStart } from "./start-code.ts";
+import { findCode } from "../../live/code/code-record.ts";
 
 export type Mode = "paper" | "live";
 
@@ -89,7 +90,14 @@ async function planWithoutRemovedFields(mode: Mode, file: string, options: Trade
     const atExchange = options.paper === true ? "paper" : "live";
     return { scenario, code, desks: [{ ...desk, account: options.venue === undefined ? atExchange : undefined }] };
   }
-  const code = DeskCode.ofFiles(file);
+  const ofFiles = await planOnPaper(file, DeskCode.ofFiles(file), options);
+  // Only the scenario tells the desk's folder.
+  const [{ folder }, ...others] = ofFiles.desks;
+  const mayBeAdopted = others.length === 0 && findCode(folder, "adopted") !== undefined;
+  return mayBeAdopted ? await planOnPaper(file, DeskCode.ofPerson(file, folder), options) : ofFiles;
+}
+
+async function planOnPaper(file: string, code: DeskCode, options: TradeOptions): Promise<TradePlan> {
   const scenario = await readDeskScenario(file, code, { dropsRemovedFields: true });
   const count = scenario.desks.length;
   if (count > 1 && options.desk !== undefined)

@@ -1,4 +1,5 @@
 // The files in a desk's folder that hold its code. Each is whole in itself, so that it is replaced in one step.
+import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import { errorText, UserError } from "../../core/errors.ts";
@@ -11,6 +12,9 @@ export const CODE_FILES = {
   live: "kept-code.json",
   /** A scenario's paper and live desks share a folder, and paper confirms nothing for live. */
   paper: "kept-code-paper.json",
+  /** What each of those two has traded before its code last changed. */
+  livePrevious: "previous-code.json",
+  paperPrevious: "previous-code-paper.json",
   /** What a command has read at its start, for the processes that it starts. */
   started: "started-code.json",
   /** What `tradeswarm adopt` has left for the next start. */
@@ -66,4 +70,16 @@ export function findCode(folder: DeskFolder, which: CodeFile): CodeRecord | unde
 export function writeCode(folder: DeskFolder, which: CodeFile, record: CodeRecord): void {
   const text = JSON.stringify(recordSchema.parse(record));
   if (JSON.stringify(findCode(folder, which)) !== text) replaceFile(folder.file(CODE_FILES[which]), `${text}\n`);
+}
+
+/** Whether a desk's scenario is made from a strategy's file, a list of them or a swarm at each start. */
+export function isOfStrategy({ file, agents }: CodeRecord): boolean {
+  return agents.some(({ name }) => name === file);
+}
+
+/** A short hash of the user's files, wherever they lie. A scenario that was made of them is not part of it. */
+export function versionName(record: CodeRecord): string {
+  const files = record.agents.flatMap((agent) => agent.files.map(({ base64 }) => hash("sha256", base64)));
+  const texts = isOfStrategy(record) ? [] : record.texts;
+  return hash("sha256", JSON.stringify([[...new Set(files)].toSorted(), texts])).slice(0, 8);
 }

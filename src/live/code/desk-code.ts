@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { rmSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { errorText, UserError } from "../../core/errors.ts";
 import { keepCode, KeptCode, pinCode } from "../../runs/code/kept-code.ts";
@@ -6,7 +6,15 @@ import { isFile, SCRIPT_NAME } from "../../runs/code/source-files.ts";
 import { readScenarioText, type ScenarioReader } from "../../runs/inputs/read-scenario.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
-import { CODE_FILES, type CodeRecord, findCode, type KeptAgent, readCode, writeCode } from "./code-record.ts";
+import {
+  CODE_FILES,
+  type CodeRecord,
+  findCode,
+  type KeptAgent,
+  readCode,
+  versionName,
+  writeCode,
+} from "./code-record.ts";
 import {
   changedFiles,
   checkSize,
@@ -63,6 +71,25 @@ export class DeskCode {
   /** For a person's start: the files as they are now. */
   static ofFiles(file: string): DeskCode {
     return new DeskCode(file);
+  }
+
+  /** For a person's start of an existing desk: what was adopted, unless its files have been edited since then. */
+  static ofPerson(file: string, folder: DeskFolder): DeskCode {
+    const record = findCode(folder, "adopted");
+    if (record === undefined) return new DeskCode(file);
+    const base = dirname(resolve(file));
+    const names = [...record.texts.map(({ name }) => name || resolve(file)), resolve(file)];
+    const paths = [
+      ...names.map((name) => resolve(base, name)),
+      ...sourcesOfAgents(record.agents, base).map(({ path }) => path),
+    ];
+    const isEdited = paths.some((path) => isFile(path) && statSync(path).ctimeMs > record.readMs + 1);
+    return isEdited || !isFileOf(record, resolve(file)) ? new DeskCode(file) : DeskCode.ofRecord(record, folder, file);
+  }
+
+  /** Code that has been put together from earlier copies. */
+  static ofRecord(record: CodeRecord, folder: DeskFolder, file: string = record.file): DeskCode {
+    return new DeskCode(file, { folder, record, isPending: true });
   }
 
   /**
@@ -146,6 +173,8 @@ export class DeskCode {
     const before = findCode(folder, account);
     const record = { ...this.record, desk };
     if (!isSameCode(before, record)) writeCode(folder, account, record);
+    if (before !== undefined && versionName(before) !== versionName(record))
+      writeCode(folder, `${account}Previous`, before);
     this.#isPending = false;
     this.#isConfirmed = true;
     // What was adopted after this code was read waits for the next start.
@@ -181,6 +210,17 @@ export class DeskCode {
     return [...texts.map(([name]) => name || this.#scenarioFile), ...sources.map(({ path }) => path)].map((path) =>
       basename(path),
     );
+  }
+
+  /** The files to name so that all of the desk's code is adopted. A scenario or a swarm stands for those that it names. */
+  get ownFiles(): string[] {
+    if (this.#agents.every(({ name }) => name !== this.file)) return [this.file];
+    const swarms = this.#agents.filter(({ name }) => name === this.file && /\.(?:ya?ml|json)$/i.test(name));
+    const named = new Set(sourcesOfAgents(swarms, this.#base).map(({ path }) => path));
+    return [
+      this.file,
+      ...this.#agents.map(({ name }) => name).filter((name) => name !== this.file && !named.has(name)),
+    ];
   }
 
   /** Whether the user's files, as they are now, have been adopted and wait for the command's next start. */
@@ -228,6 +268,10 @@ export class DeskCode {
       throw new UserError(`the desk's code cannot be copied into ${folder.path}: ${errorText(error)}`);
     }
   }
+}
+
+function isFileOf({ file, agents }: CodeRecord, path: string): boolean {
+  return path === file || agents.some(({ name }) => name === path);
 }
 
 /** Whether two records differ in nothing but the time at which they were read. */
