@@ -95,6 +95,26 @@ test("a candle's known_at can only make its column later", async () => {
   expect(seen.slice(0, 3).join(" ")).toBe("1,0 2,0 3,2");
 });
 
+test.each([
+  [{}, true],
+  [{ staleAfter: "30d" }, false],
+])("with %j, it is %s that a stale column denies entries, and exits go on", async (options, isDenied) => {
+  const strategy = defineAgent(({ market, indicators }) => {
+    indicators.column("mood", options);
+    return {
+      onBar(agent, { closeMs }) {
+        const hour = (closeMs - START_MS) / HOUR_MS;
+        if (hour === 100 || hour === 220 || hour === 221) agent.buy(market, { qty: 1 });
+        if (hour === 210) agent.close(market);
+      },
+    };
+  });
+  const result = await backtest({ strategy, interval: "1h", data: { AUSDT: HOURS }, extraData: DAYS.slice(0, 5) });
+  expect(result.fills.map(({ side }) => side)).toEqual(isDenied ? ["buy", "sell"] : ["buy", "sell", "buy", "buy"]);
+  const said = result.findings.map(({ sentence }) => sentence).join(" ");
+  expect(said.includes("2 for staleData")).toBe(isDenied);
+});
+
 test("stale columns, markets without rows and rows without markets are findings", async () => {
   const extraData = ["a/usdt", "BUSD"].flatMap((symbol) => DAYS.slice(0, 5).map((row) => ({ ...row, symbol })));
   const { said } = await watch("mood", { data: { AUSDT: SCORED, BUSDT: HOURS }, extraData });

@@ -129,6 +129,25 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   },
 );
 
+test("on a desk, a stale column denies entries until its next row, and lets a position close", async () => {
+  const session = new Session([[-1, -1, 2]]);
+  const create = defineAgent(({ market, indicators }) => {
+    indicators.column("mood", { staleAfter: "12s" });
+    return {
+      onBar(agent, { closeMs }) {
+        if ([1, 4, 7].includes(closeOf(closeMs))) agent.buy(market, { qty: 10 });
+        if (closeOf(closeMs) === 5) agent.close(market);
+      },
+    };
+  });
+  session.rig.agent = onBarsOf(create, { preload: 0 });
+  await session.start();
+  await session.runTo(6.2);
+  session.write([[6, 6, 5]]);
+  await session.runTo(8);
+  expect(session.rig.trades).toEqual([["1: buy 10", "5: sell 10", "7: buy 10"]]);
+});
+
 test("a half-written line waits, a bad one is an alert with its line, and both alerts end by themselves", async () => {
   const session = new Session([[-1, -1, 2]]);
   await session.start();

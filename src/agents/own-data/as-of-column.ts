@@ -1,5 +1,5 @@
 import { DAY_MS, startOfBar, WEEK_MS } from "../../core/bar-interval.ts";
-import type { KnownValue, OwnColumn } from "../strategy/own-column.ts";
+import type { KnownValue, OwnColumn, Staleness } from "../strategy/own-column.ts";
 
 /** A column is stale at this many times its usual gap. */
 const GAPS_UNTIL_STALE = 3;
@@ -7,6 +7,12 @@ const GAPS_UNTIL_STALE = 3;
 const RECENT_MS = 30 * DAY_MS;
 const RECENT_ROWS = 20;
 const WORKING_WEEK_MS = 5 * DAY_MS;
+/** Events that come at no steady pace are overdue only at this many times their longest gap. */
+const UNSTEADY_GAPS_UNTIL_STALE = 10;
+/** A series has a steady pace if most of its gaps are within this share of their median. */
+const STEADY_SHARE = 0.25;
+/** A market may close for a week of holidays, and its daily figures then rest for so many weekdays. */
+const HOLIDAYS_MS = 7 * DAY_MS;
 
 /** The numbers of a step lie side by side: with hundreds of markets, each further array is a cache miss at each close. */
 const KNOWN_MS = 0;
@@ -22,14 +28,6 @@ export interface DatedValues {
   /** The time from which it counts. */
   readonly knownMs: ArrayLike<number>;
   readonly values: ArrayLike<number>;
-}
-
-export interface Staleness {
-  /** When the newest row first counted. */
-  readonly sinceMs: number;
-  readonly ageMs: number;
-  /** The age that was allowed. */
-  readonly limitMs: number;
 }
 
 /** One column for one market, as the steps by which its newest known row changed. */
@@ -83,7 +81,7 @@ export class AsOfColumn implements OwnColumn {
     if (ageMs <= 0) return undefined;
     const neededGapMs = this.#elapsedMs(sinceMs, closeMs) / GAPS_UNTIL_STALE;
     const gapMs = this.#usualGapMs ?? this.#findUsualGap(neededGapMs);
-    return gapMs < neededGapMs ? { sinceMs, ageMs, limitMs: gapMs * GAPS_UNTIL_STALE } : undefined;
+    return gapMs < neededGapMs ? { sinceMs, ageMs, limitMs: Math.round(gapMs * GAPS_UNTIL_STALE) } : undefined;
   }
 
   #of(step: number, field: number): number {
@@ -138,29 +136,42 @@ export class AsOfColumn implements OwnColumn {
     const firstDaysEndMs = this.#of(0, KNOWN_MS) + WORKING_WEEK_MS;
     const last = this.#of(this.#step, KNOWN_MS) < firstDaysEndMs ? this.#stepAt(firstDaysEndMs) : this.#step;
     const recentMs = this.#of(last, TIME_MS) - RECENT_MS;
+    const latestGapsMs: number[] = [];
     let longestMs = 0;
     let secondMs = 0;
-    for (let step = last, rows = 0; step > 0 && (rows < RECENT_ROWS || this.#of(step, TIME_MS) > recentMs); step--) {
+    for (let step = last; step > 0; step--) {
+      if (latestGapsMs.length === RECENT_ROWS && this.#of(step, TIME_MS) <= recentMs) break;
       // Rows may arrive in batches, so both of their times count.
       const gapMs = Math.max(
         this.#elapsedMs(this.#of(step - 1, SINCE_MS), this.#of(step, SINCE_MS)),
         this.#elapsedMs(this.#of(step - 1, TIME_MS), this.#of(step, TIME_MS)),
       );
-      if (gapMs > 0) rows++;
+      if (gapMs > 0 && latestGapsMs.length < RECENT_ROWS) latestGapsMs.push(gapMs);
       secondMs = Math.max(secondMs, Math.min(longestMs, gapMs));
       longestMs = Math.max(longestMs, gapMs);
       if (secondMs >= enoughMs) return secondMs;
     }
-    this.#usualGapMs = secondMs || longestMs || Infinity;
+    const gapMs = secondMs || longestMs || Infinity;
+    const holidayGapMs = gapMs >= DAY_MS && this.#restsOnWeekends ? HOLIDAYS_MS / GAPS_UNTIL_STALE : 0;
+    const unsteadyGapMs = isSteady(latestGapsMs) ? 0 : (longestMs * UNSTEADY_GAPS_UNTIL_STALE) / GAPS_UNTIL_STALE;
+    this.#usualGapMs = Math.max(gapMs, holidayGapMs, unsteadyGapMs);
     return this.#usualGapMs;
   }
 
   #elapsedMs(fromMs: number, toMs: number): number {
+    return this.#restsOnWeekends ? weekdayMs(toMs) - weekdayMs(fromMs) : toMs - fromMs;
+  }
+
+  get #restsOnWeekends(): boolean {
     // A series that was begun on a Sunday has not shown that it rests.
     const hasWeekdays = weekdayMs(this.#of(this.#step, TIME_MS)) > weekdayMs(this.#of(0, TIME_MS));
-    const restsOnWeekends = hasWeekdays && this.#of(this.#step, KNOWN_MS) < this.#firstSaturdayMs;
-    return restsOnWeekends ? weekdayMs(toMs) - weekdayMs(fromMs) : toMs - fromMs;
+    return hasWeekdays && this.#of(this.#step, KNOWN_MS) < this.#firstSaturdayMs;
   }
+}
+
+function isSteady(gapsMs: readonly number[]): boolean {
+  const medianMs = gapsMs.toSorted((a, b) => a - b)[gapsMs.length >> 1];
+  return 2 * gapsMs.filter((gapMs) => Math.abs(gapMs - medianMs) <= STEADY_SHARE * medianMs).length > gapsMs.length;
 }
 
 /** A clock that stands still on Saturdays and Sundays, in UTC. */

@@ -7,6 +7,14 @@ export interface KnownValue {
   readonly sinceMs: number;
 }
 
+export interface Staleness {
+  /** When the newest row first counted. */
+  readonly sinceMs: number;
+  readonly ageMs: number;
+  /** The age that was allowed. */
+  readonly limitMs: number;
+}
+
 /** One column of the user's own data, for one market. */
 export interface OwnColumn {
   /**
@@ -14,6 +22,8 @@ export interface OwnColumn {
    * It never throws, and later rows never change its answer for a close.
    */
   at(closeMs: number): KnownValue | undefined;
+  /** @returns undefined unless its newest row is overdue at a close */
+  staleAt?(closeMs: number, staleAfterMs?: number): Staleness | undefined;
   /** Set once a column that was opened with `mayHoldText` has turned out to hold text. It then has no values. */
   readonly texts?: OwnTexts | undefined;
 }
@@ -22,10 +32,12 @@ export interface OwnColumn {
 export interface ColumnRequest {
   readonly name: string;
   readonly market: Market;
-  /** The age at which the host warns. By default it follows from the gaps between the rows. */
+  /** The age from which its reader's entries are denied. By default it follows from the gaps between the rows. */
   readonly staleAfterMs: number | undefined;
   /** Set by a reader that takes numbers or text, whichever the file has. */
   readonly mayHoldText?: boolean;
+  /** Set for a column that a table gets in its frame and does not name. Its age then denies nothing. */
+  readonly isSpare?: boolean;
 }
 
 /** @throws {TypeError} if no source has the column; the message names the nearest one */

@@ -70,6 +70,7 @@ export function movedColumn(column: OwnColumn, realTimeOf: (closeMs: number) => 
       const known = column.at(realMs);
       return known && { value: known.value, sinceMs: known.sinceMs - realMs + closeMs };
     },
+    staleAt: (closeMs, staleAfterMs) => column.staleAt?.(realTimeOf(closeMs), staleAfterMs),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { AsOfColumn, Staleness } from "../../agents/own-data/as-of-column.ts";
+import type { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
 import { unknownColumn } from "../../agents/own-data/column-names.ts";
 import type {
   ColumnRequest,
@@ -6,6 +6,7 @@ import type {
   OpenColumn,
   OpenTexts,
   OwnColumn,
+  Staleness,
   OwnTexts,
 } from "../../agents/strategy/own-column.ts";
 import { memberColumnOf } from "../../agents/strategy/member-columns.ts";
@@ -252,6 +253,10 @@ class WatchedColumn implements OwnColumn {
     if (staleness.ageMs > (this.stalest?.ageMs ?? 0)) this.stalest = staleness;
     return known;
   }
+
+  staleAt(closeMs: number, staleAfterMs?: number): Staleness | undefined {
+    return this.#column.staleAt(closeMs, staleAfterMs);
+  }
 }
 
 function isEmpty({ closes, emptyCloses }: WatchedColumn): boolean {
@@ -272,5 +277,8 @@ function* columnFindings(name: string, columns: readonly WatchedColumn[], isOfMe
   const { sinceMs, ageMs, limitMs } = worst.stalest;
   const found = `The column ${name} of ${symbolsOf(stale)} was stale at ${worst.staleCloses} of ${plural(worst.closes, "close")}`;
   const spell = `its value of ${timeText(sinceMs)} was still in use at ${timeText(sinceMs + ageMs)}, and the limit is ${intervalText(limitMs)}`;
-  yield ownFinding("warning", `${found}: ${spell}. Fill the gap, or test its ageMs.`);
+  yield ownFinding(
+    "warning",
+    `${found}: ${spell}. Entries are denied meanwhile, as staleData. Fill the gap, or give data that is slow by nature a longer staleAfter.`,
+  );
 }

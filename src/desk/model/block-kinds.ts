@@ -183,6 +183,13 @@ const table = {
     end: "It ends when prices come again",
     denials: ["feedDegraded", "staleReference"],
   },
+  staleData: {
+    cause: "A column that the strategy reads is stale, so its last entry was denied",
+    scope: "agent",
+    waitsFor: "nextOrder",
+    end: "Its entries pass again with the column's next row",
+    denials: ["staleData"],
+  },
   warmingUp: {
     cause: "The strategy waits for past candles",
     scope: "agent",

@@ -60,6 +60,7 @@ const table = {
     42,
     "The account holds the opposite position in this contract, opened by hand, and the entry would close it.",
   ],
+  staleData: [43, "A column of your own data that the agent reads has had no new row for too long."],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

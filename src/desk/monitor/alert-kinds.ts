@@ -149,7 +149,7 @@ const table = {
   ],
   ownDataStale: [
     "warning",
-    "A column of your own data has had no new row for too long. The strategy still trades on the last value.",
+    "A column of your own data has had no new row for too long. The entries of the strategy that reads it are denied, and its exits go on.",
   ],
   ownDataBroken: ["warning", "A column of your own data cannot be read, and keeps its last good values."],
   skillDecayed: [

@@ -31,6 +31,7 @@ import { restricted } from "./checks/restricted.ts";
 import { riskPerTrade } from "./checks/risk-per-trade.ts";
 import { selfCross } from "./checks/self-cross.ts";
 import { slippage } from "./checks/slippage.ts";
+import { staleData } from "./checks/stale-data.ts";
 import { staleReference } from "./checks/stale-reference.ts";
 import { stopRequired } from "./checks/stop-required.ts";
 import { tooVolatile } from "./checks/too-volatile.ts";
@@ -59,6 +60,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   hedgeWaits,
   feedDegraded,
   staleReference,
+  staleData,
   marketMoved,
   tooVolatile,
   priceCollar,

@@ -100,6 +100,8 @@ export interface RiskDesk {
   readonly isFlattening: boolean[];
   /** The markets whose positions are being closed for want of margin. */
   readonly marginCalls: Set<number>;
+  /** Whether a column that an agent reads is too old for an entry in a market. Set by whoever gives it its columns. */
+  readonly staleData: { blocks: (agent: number, market: number, nowNs: Nanos) => boolean };
   /** By venue: whether it is being reconciled. */
   readonly isReconciling: boolean[];
   /** By venue: whether its account, when it was last compared, had the positions, orders and fills that we have. */
@@ -168,6 +170,7 @@ export function openRiskDesk({
     sharesAccount,
     isFlattening: scopes.all.map(() => false),
     marginCalls: new Set(),
+    staleData: { blocks: () => false },
     isReconciling: listing.venues.map(() => true),
     arePositionsKnown: listing.venues.map(() => false),
     health: listing.venues.map(() => new VenueHealth()),

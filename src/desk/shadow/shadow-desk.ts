@@ -66,6 +66,7 @@ export class ShadowDesk implements DeskObserver {
       },
     });
     own.funds.takeCredit(realDesk.funds);
+    own.staleData.blocks = (...order) => realDesk.staleData.blocks(...order);
     const desk = { ...own, scopes, references, lastIntents };
     const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1), isDivided: isDivided(own) });
     const isOpen = listing.venues.map(() => false);

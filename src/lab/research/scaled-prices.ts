@@ -97,6 +97,7 @@ function scaledColumns(all: readonly RealSeries[], factor: number): History["mov
         const known = column.at(closeMs);
         return known && { sinceMs: known.sinceMs, value: known.value * factor };
       },
+      staleAt: (closeMs, staleAfterMs) => column.staleAt?.(closeMs, staleAfterMs),
     };
   };
 }

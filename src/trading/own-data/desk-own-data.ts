@@ -1,4 +1,5 @@
 import { unknownColumn } from "../../agents/own-data/column-names.ts";
+import { ReadColumns } from "../../agents/own-data/read-columns.ts";
 import type { ColumnRequest, OwnColumn, OwnTexts, TextsRequest } from "../../agents/strategy/own-column.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import type { OwnDataEntry, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
@@ -58,6 +59,7 @@ export class DeskOwnData {
   readonly #followed = new Map<string, { readonly series: DeskSeries; readonly reader: SeriesReader }>();
   /** By agent. */
   readonly #loading = new Map<string, Loading>();
+  readonly #read = new Map<string, ReadColumns>();
   readonly #told = new Set<string>();
   /** The followed series of which the service has not heard yet. */
   #unannounced: DeskSeries[] = [];
@@ -74,12 +76,19 @@ export class DeskOwnData {
     const series = this.#openIn(this.#series, agent, request);
     series.mayHoldText = request.mayHoldText === true;
     if (series.mayHoldText && this.textMemory.of(series.kept.key).isSettled) this.#readAsText(series);
-    return series;
+    return this.readBy(agent).add(request, series);
   }
 
   /** Like `open`. */
   openTexts(agent: string, request: TextsRequest): OwnTexts {
-    return this.#readAsText(this.#openIn(this.#series, agent, { ...request, isText: true }));
+    const texts = this.#readAsText(this.#openIn(this.#series, agent, { ...request, isText: true }));
+    return this.readBy(agent).addTexts(request, texts);
+  }
+
+  readBy(agent: string): ReadColumns {
+    const read = this.#read.get(agent) ?? new ReadColumns();
+    this.#read.set(agent, read);
+    return read;
   }
 
   #readAsText(series: DeskSeries): DeskTexts {
@@ -92,7 +101,7 @@ export class DeskOwnData {
 
   /** A series that the caller feeds with what a member of a swarm plots. */
   openOfMember(agent: string, request: ColumnRequest): DeskSeries {
-    return this.#openIn(this.#ofMembers, agent, request);
+    return this.readBy(agent).add(request, this.#openIn(this.#ofMembers, agent, request));
   }
 
   #openIn(all: Map<string, DeskSeries>, agent: string, request: ColumnRequest & { isText?: true }): DeskSeries {

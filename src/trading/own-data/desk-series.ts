@@ -1,4 +1,4 @@
-import type { KnownValue, OwnColumn } from "../../agents/strategy/own-column.ts";
+import type { KnownValue, OwnColumn, Staleness } from "../../agents/strategy/own-column.ts";
 import { assert } from "../../core/assert.ts";
 import type { OwnDataEntry, SeriesRow, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 import type { KeptSeries } from "./series-memory.ts";
@@ -19,6 +19,8 @@ export class DeskSeries implements OwnColumn {
   /** Whether its reader takes text too, should the file turn out to hold that. */
   mayHoldText = false;
   staleAfterMs: number | undefined;
+  /** Whether the member that plots it has failed for good. */
+  hasLostItsWriter: () => boolean = () => false;
   /** Why its file cannot be read, and since when. */
   fault: { readonly text: string; readonly sinceMs: number } | undefined;
   /** After a restart, its file gets a chance before it counts as stale. */
@@ -41,6 +43,11 @@ export class DeskSeries implements OwnColumn {
 
   at(closeMs: number): KnownValue | undefined {
     return this.kept.column.at(closeMs);
+  }
+
+  staleAt(closeMs: number, staleAfterMs?: number): Staleness | undefined {
+    // No further row can come, so there is no need to wait for a usual gap.
+    return this.kept.column.staleAt(closeMs, staleAfterMs ?? (this.hasLostItsWriter() ? 0 : undefined));
   }
 
   onRead(fault: string | null, nowMs: number): void {

@@ -30,7 +30,7 @@ export function standingOf(series: DeskSeries, nowMs: number): SeriesStanding {
     return { ...kept.key, value: null, ageMs, isText: true, isStale, fault: lastingFault };
   }
   const known = series.at(nowMs);
-  const isOverdue = known === undefined ? fault === undefined : kept.column.staleAt(nowMs, staleAfterMs) !== undefined;
+  const isOverdue = known === undefined ? fault === undefined : series.staleAt(nowMs, staleAfterMs) !== undefined;
   return {
     ...kept.key,
     value: known?.value ?? null,

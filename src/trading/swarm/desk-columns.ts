@@ -69,6 +69,7 @@ export class DeskColumns implements DurableStage {
     const publisher = agents.find(
       (agent) => agents.length === 1 || this.#parts.symbolOf(agent) === request.market.symbol,
     );
+    series.hasLostItsWriter = () => publisher !== undefined && this.#desk.isOutForGood(publisher);
     const reading = { reader, publisher, plot, series };
     this.#readings.push(reading);
     const latest = this.#plotsOf(publisher)?.get(plot);

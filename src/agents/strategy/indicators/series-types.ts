@@ -43,7 +43,7 @@ export interface LastTextsOptions {
 export interface TextsOptions {
   /** By default the setup's `market`. */
   readonly market?: Market | string;
-  /** Warns once no text has come for so long, such as "12h". By default silence is no fault. */
+  /** Denies entries once no text has come for so long, such as "12h". By default silence is no fault. */
   readonly staleAfter?: string;
 }
 
@@ -62,7 +62,7 @@ export interface IndicatorOptions extends SeriesOptions {
 }
 
 export interface ColumnOptions extends SeriesOptions {
-  /** The age at which it counts as stale, such as "36h". By default it follows from the gaps between its rows. */
+  /** The age from which it is stale and denies entries, such as "36h". By default it follows from the gaps between its rows. */
   readonly staleAfter?: string;
 }
 

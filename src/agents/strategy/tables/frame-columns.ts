@@ -28,8 +28,11 @@ export function furtherColumnsOf(market: Market, port: StrategyPort, { words, ow
     if (words.includes(name)) columns.set(name, (bar) => bar[field] ?? NaN);
   if (words.includes("in_universe"))
     columns.set("in_universe", ({ closeMs }) => Number(port.isMember?.(market, closeMs - 1) ?? true));
+  // A table that names none of them may still read them all, as a model's features.
+  const named = ownColumns.filter((name) => words.includes(nameInFrame(name)));
   for (const name of ownColumns) {
-    const column = port.openColumn?.({ name, market, staleAfterMs: undefined });
+    const isSpare = named.length > 0 && !named.includes(name);
+    const column = port.openColumn?.({ name, market, staleAfterMs: undefined, isSpare });
     columns.set(nameInFrame(name), ({ closeMs }) => column?.at(closeMs)?.value ?? NaN);
   }
   return [...columns];

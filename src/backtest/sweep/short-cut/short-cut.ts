@@ -37,10 +37,13 @@ export function takeShortCut(options: BacktestOptions, source: TableSource): Tra
   const ofStage = obstacleOnStage(stage);
   if (ofStage !== undefined) return { obstacle: ofStage };
 
-  const { sleeves, fairStart } = start(stage, options);
+  const { sleeves, fairStart, readByHost } = start(stage, options);
   const [sleeve] = sleeves;
   const { table } = sleeve.host.port;
   assert(table !== undefined && "flags" in table.rows, "a table without onBars has signals");
+  const read = readByHost.get(sleeve.host);
+  if (read?.isEmpty === false && table.candles[0].closeMs.some((ms) => read.isStaleAt(sleeve.desk.market, ms)))
+    return { obstacle: "a stale column" };
   const { name, settings, venues } = stage;
   const { terms } = source.made(settings.parameters);
   const cursor = new BarCursor(sleeve.terms.bars, stage.fromMs);
