@@ -13,20 +13,22 @@ describe.each([
   const worse = (percent: number): string => String(3_000 - sign * 30 * percent);
 
   /** The desk has left 0.1 with a distant stop. */
-  async function leavePosition() {
+  async function leavePosition({ qtyByHand = 0 } = {}) {
     const rig = await ConnectedDesk.open({ exchange: "binance-usdm", product: "usdm" });
     rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 1s");
     writeContact(rig.folder, exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha"));
+    const owner = rig.exchange.account();
+    const byHand = (side: string, quantity: number) =>
+      owner.call("POST /fapi/v1/order", { symbol: "ETHUSDT", type: "MARKET", side, quantity });
+    if (qtyByHand > 0) await byHand(quotes, qtyByHand);
     await rig.start();
     const exits = { stopTicks: 100 * Number(worse(10)) };
     rig.wanted.push({ side: opens, priceTicks: 300_000 + sign * 1_000, qtyLots: 100, exits });
-    await eventually(() => expect(Math.abs(Number(holdingsOf(rig.desk)[0].restingQty))).toBe(0.1));
+    await eventually(() => expect(Math.abs(Number(holdingsOf(rig.desk).at(-1)?.restingQty))).toBe(0.1));
     await rig.stop();
-    const owner = rig.exchange.account();
     return {
       rig,
-      byHand: (side: string, quantity: number) =>
-        owner.call("POST /fapi/v1/order", { symbol: "ETHUSDT", type: "MARKET", side, quantity }),
+      byHand,
       emptyBook: () => rig.exchange.account("other").call("DELETE /fapi/v1/allOpenOrders", { symbol: "ETHUSDT" }),
       /** @returns what the command says, and what the exchange shows afterwards */
       flatten: async () => {
@@ -66,6 +68,11 @@ describe.each([
       expect(outcome).toEqual({ code: 0, held: 0.25, stops: 0 });
       expect(text).toContain(`closed ${closed.toFixed(3)}`);
     }
+  });
+
+  test("leaves what the owner has held since before the desk's start", async () => {
+    const { flatten } = await leavePosition({ qtyByHand: 0.25 });
+    expect((await flatten()).outcome).toEqual({ code: 0, held: 0.25, stops: 0 });
   });
 
   test("leaves a position that the owner has reversed", async () => {

@@ -168,14 +168,25 @@ describe("risk judges the pair", () => {
     expect([rig.holds, rig.denials.toSorted()]).toEqual([PAIR, ["dailyLoss", "hedgeOnly"]]);
   });
 
-  test("it passes a reduce-only kill, and waits for a person's halt", () => {
-    expect(bidding().fill(1).kill("reduceOnly").run(2).holds).toEqual(PAIR);
-    const halted = bidding().fill(1).kill("halt").run(20);
+  test("it passes every kill, and waits only after `kill --all-orders`", () => {
+    for (const grade of ["reduceOnly", "halt"] as const)
+      expect(bidding().fill(1).kill(grade).run(2).holds).toEqual(PAIR);
+    const halted = bidding().fill(1).kill("halt", "operator, with --all-orders").run(20);
     expect([halted.holds, halted.alerts]).toEqual([
       [0.999, 0],
       ["killEngaged", "unhedged", "exitBlocked"],
     ]);
     expect(halted.kill("release").run(10).holds).toEqual([0, 0]);
+  });
+
+  test("both legs are closed when the perpetual has used up its part of the budget", () => {
+    const rig = holding({ cash: [10_000, 3_300] });
+    for (let price = 3000; price < 6250; price += 250) rig.price(price).run(0.1);
+    expect(rig.price(6250).run(2).holds).toEqual(PAIR);
+    expect(rig.raised("liquidationNear")).toHaveLength(1);
+    expect(rig.price(6275).run(2).holds).toEqual([0, 0]);
+    expect(rig.fills.slice(2)).toEqual(["liquidation buy 0.999", "unwind sell 0.999"]);
+    expect(rig.raised("marginCall")).toEqual([expect.stringMatching(/^2\d\.\d\d USDT is left of the budget/)]);
   });
 
   const WAYS_OUT: Record<string, (rig: PairRig) => PairRig> = {
@@ -241,7 +252,9 @@ describe("risk judges the pair", () => {
 
   test("a leg near its liquidation is an alert", () => {
     // The account has 100,000 USDT for a short of 1.
-    const rig = holding().price(85_000).run(2);
+    const rig = holding({ cash: [10_000, 200_000] })
+      .price(85_000)
+      .run(2);
     expect(rig.raised("liquidationNear")).toEqual([]);
     expect(rig.price(92_000).run(2).raised("liquidationNear")).toEqual([expect.stringContaining("a move of 11.1%")]);
   });

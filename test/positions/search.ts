@@ -1,7 +1,8 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--swarms] [--pools] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--swarms] [--pools] [--safety] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
 // Each seed draws one strategy each for the judges of positions, of orders and of slots, members on both
-// sides of a contract, a hedged pair, a maker, a swarm of all of these and positions in a pool, unless an option picks one.
+// sides of a contract, a hedged pair, a maker, a swarm of all of these, positions in a pool, and leveraged strategies in a thin
+// book, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
 import { tryMemberCase, tryMemberSeed } from "./members/member-trial.ts";
@@ -17,6 +18,8 @@ import { swarmCaseOf } from "./swarms/random-swarms.ts";
 import { trySwarmCase } from "./swarms/swarm-trial.ts";
 import { tryPoolCase } from "./pools/pool-trial.ts";
 import { poolCaseOf } from "./pools/random-pools.ts";
+import { safetyCaseOf } from "./safety/random-safety.ts";
+import { trySafetyCase } from "./safety/safety-trial.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -29,6 +32,7 @@ const { values, positionals } = parseArgs({
     makers: { type: "boolean", default: false },
     swarms: { type: "boolean", default: false },
     pools: { type: "boolean", default: false },
+    safety: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     examples: { type: "string", default: "1" },
@@ -38,7 +42,16 @@ const [first = 1, count = 1] = positionals.map(Number);
 const picksPositions = values.positions || values.basic || values.shared;
 const picksAll =
   !picksPositions &&
-  !(values.orders || values.slots || values.members || values.pairs || values.makers || values.swarms || values.pools);
+  !(
+    values.orders ||
+    values.slots ||
+    values.members ||
+    values.pairs ||
+    values.makers ||
+    values.swarms ||
+    values.pools ||
+    values.safety
+  );
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
@@ -81,6 +94,11 @@ for (let seed = first; seed < first + count; seed++) {
     const outcome = await tryPoolCase(poolCaseOf(seed));
     trades += outcome.exits.length;
     await report(seed, outcome, tryPoolCase);
+  }
+  if (values.safety || picksAll) {
+    const outcome = await trySafetyCase(safetyCaseOf(seed));
+    trades += outcome.fills;
+    await report(seed, outcome, trySafetyCase);
   }
   if (values.slots || picksAll)
     await report(seed, trySlotCase(slotCaseOf(seed)), async (played) => trySlotCase(played));

@@ -162,7 +162,7 @@ test.each(SEEDS)("behind a rate limit, such a swarm never trades with itself or 
     ...SWARM,
     inside: Object.fromEntries(NAMES.map((name) => [name, flaky])),
     seed,
-    desk: "supervise: { pause: 200ms, pauseMax: 1s, failures: 100 }, rateLimits: [{ messages: 12, per: 1s }]",
+    desk: "supervise: { pause: 200ms, pauseMax: 1s, failures: 100 }, rateLimits: [{ messages: 11, per: 1s }]",
   });
   const [desk] = world.desks;
   const trades: string[] = [];
@@ -179,7 +179,7 @@ test.each(SEEDS)("behind a rate limit, such a swarm never trades with itself or 
   });
   world.kernel.run(SECONDS * NS_PER_SECOND);
   // More than a second's worth of messages has waited, so the agents have taken turns.
-  expect(longestQueue).toBeGreaterThan(12);
+  expect(longestQueue).toBeGreaterThan(11);
   expect(trades.length).toBeGreaterThan(50);
   expect(trades).toEqual([...new Set(trades)]);
   expect(overshot).toEqual([]);

@@ -59,8 +59,38 @@ describe.each([
     expect(targets).toMatchObject([{ filledLots: 0, isOpen: false }]);
   });
 
-  test("a person's halt holds a take-profit back until it is released", () => {
-    const rig = enter(BRACKET).kill("halt").run(1).move(beyondTarget).run(25);
+  test("a person's halt lets a take-profit trade, and denies the agent's own close", () => {
+    const rig = enter(BRACKET).kill("halt").run(1);
+    rig.submit({ side: side === "buy" ? "sell" : "buy", qtyLots: lots, orderType: "market", reduceOnly: true }).run(5);
+    expect(restingOf(rig)).toEqual([`stop ${lots}`]);
+    expect(rig.move(beyondTarget).run(2).account.lots).toBe(0);
+  });
+
+  test("a stop that would turn the position around only closes it under a halt, or beyond its bound", () => {
+    const sign = side === "buy" ? 1 : -1;
+    const turn = { side: side === "buy" ? "sell" : "buy", qtyLots: 3_000, orderType: "stop" } as const;
+    const waiting = () =>
+      enter()
+        .submit({ ...turn, triggerTicks: 300_000 - sign * 3_000 })
+        .run(1);
+    expect(
+      waiting()
+        .kill("halt")
+        .run(1)
+        .move(300_000 - sign * 4_000)
+        .run(2)
+        .held(),
+    ).toBe(0);
+    expect(
+      waiting()
+        .move(300_000 - sign * 40_000)
+        .run(2)
+        .held(),
+    ).toBe(0);
+  });
+
+  test("`kill --all-orders` holds a take-profit back until it is released", () => {
+    const rig = enter(BRACKET).kill("halt", "operator, with --all-orders").run(1).move(beyondTarget).run(25);
     expect(restingOf(rig)).toEqual([`stop ${lots}`]);
     expect(rig.kill("release").run(12).account.lots).toBe(0);
   });
@@ -86,8 +116,8 @@ describe.each([
       expect(rig.move(beyondTarget).run(1).account.lots).toBe(0);
     });
 
-    test("waits until a person's halt is released", () => {
-      const rig = protect().kill("halt").run(1).move(beyondTarget).run(25);
+    test("waits until `kill --all-orders` is released", () => {
+      const rig = protect().kill("halt", "operator, with --all-orders").run(1).move(beyondTarget).run(25);
       expect(restingOf(rig)).toEqual([`stop ${lots}`]);
       expect(rig.kill("release").run(12).account.lots).toBe(0);
     });

@@ -35,14 +35,14 @@ export function positionsOf({ holdings }: DeskStatus): HoldingStatus[] {
   return holdings.filter(({ agent }) => agent !== "house");
 }
 
-/** What a flatten would close. The status does not tell coins from contracts, so the house's holdings are all listed. */
+/** What a flatten would close. At an exchange the house has the owner's holdings, which stay. */
 export function flattenLines(status: DeskStatus): string[] {
   const lines = positionLines(positionsOf(status), status);
   const ofHouse = status.holdings.filter(({ agent }) => agent === "house");
   if (ofHouse.length === 0) return lines;
   return [
     ...lines,
-    "No strategy owns the following. Contracts among them are closed too, and coins on a real spot account stay:",
+    "No strategy owns the following. At an exchange they stay as they are:",
     ...firstOf(ofHouse.map(({ qty, symbol, venue }) => `${qty} ${symbol} at ${venue}`)),
   ];
 }

@@ -1,8 +1,9 @@
 import { NS_PER_SECOND, type Nanos } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import { marginOfLot } from "../model/instrument-terms.ts";
+import { MAINTENANCE_RATE, marginOfLot } from "../model/instrument-terms.ts";
 import type { AlertCause } from "../monitor/alert-book.ts";
+import { ownBudgetOf, worthAt } from "../risk/budget.ts";
 import { accountEquity } from "../risk/contract-margin.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
 import { HALTED, lastTouchTicks, misfitOf, obstacleAt } from "../risk/pair-risk.ts";
@@ -63,7 +64,8 @@ export class PairAlerts implements DeskObserver {
       const obstacle = obstacleAt(desk, { agent, market }, nowNs);
       if (obstacle !== undefined && !isHalted)
         yield { name: "hedgeWaits", subject, detail: `${obstacle}, so the orders and stops of ${other} wait too` };
-      const move = desk.exposure.held(agent, market) === 0 ? Infinity : moveToLiquidation(desk, market);
+      if (desk.exposure.held(agent, market) === 0) continue;
+      const move = Math.min(moveToLiquidation(desk, market), moveToEndOfBudget(desk, agent, market));
       if (move >= NEAR) continue;
       const percent = Math.max(0, 100 * move).toFixed(1);
       const detail = `a move of ${percent}% against it would liquidate it, whatever ${other} gains: add margin, or reduce the pair`;
@@ -99,4 +101,15 @@ function moveToLiquidation(desk: RiskDesk, market: number): number {
   // A figure on the wrong side of the price is that of an earlier position.
   const stated = direction * (1 - liquidationTicks[market] / priceTicks);
   return Math.min(byEquity, stated > 0 ? stated : Infinity);
+}
+
+/** The same for the part of a budget that lies at a contract's exchange. Within one budget, the other leg's gain does count. */
+function moveToEndOfBudget(desk: RiskDesk, agent: number, market: number): number {
+  const { venue, listed } = desk.listing.markets[market];
+  const budget = ownBudgetOf(desk, agent) ?? desk.budget;
+  if (budget?.shares === undefined || desk.rules[market]?.kind !== "contract") return Infinity;
+  const quoteUnits =
+    Math.abs(desk.exposure.held(agent, market)) * lastTouchTicks(desk, market, Side.buy) * listed.tickLotUnits;
+  const move = worthAt(budget, venue) / (desk.valuation.worthOf(listed.quoteAsset, quoteUnits) ?? 0) - MAINTENANCE_RATE;
+  return Number.isFinite(move) ? move : Infinity;
 }

@@ -18,7 +18,7 @@ import { PriceBands } from "../exchange-link/price-bands.ts";
 import type { TallyParts } from "./position-tally.ts";
 import { PositionTally } from "./position-tally.ts";
 
-/** How far beyond the best price each order trades, if the exchange's band allows that. */
+/** How far beyond the market's price it trades, if the exchange's band allows that. */
 const SLIPPAGE = 0.05;
 /** It gives up after so many orders in a row that did not trade. */
 const MISSES_MAX = 5;
@@ -136,11 +136,15 @@ export class PositionCloser {
     const market = this.#market;
     const bands = new PriceBands(this.#parts, (_market, side) => this.#feed?.bestTicks(side) ?? 0, this.#parts.spec);
     let problem = `nobody takes it within ${100 * SLIPPAGE}% and the exchange's band`;
+    let priceTicks = await this.#bestTicks();
     for (let misses = 0; this.#lotsToClose > 0; await sleep(misses * PAUSE_MS)) {
       const sign = Math.sign(this.#leftLots);
       const { tickLotUnits } = this.#listed;
       const bestTicks = await this.#bestTicks();
-      const worstTicks = Math.round(bestTicks * (1 - sign * SLIPPAGE));
+      // The other side of the book follows a market that runs away, but not a hole that these orders have left.
+      const facingTicks = this.#feed?.bestTicks(sign > 0 ? Side.sell : Side.buy) || priceTicks;
+      if (sign * (priceTicks - facingTicks) > 0) priceTicks = facingTicks;
+      const worstTicks = Math.round(priceTicks * (1 - sign * SLIPPAGE));
       const qtyLots = closableUnder(rules, this.#lotsToClose, bestTicks * tickLotUnits);
       if (qtyLots === 0) return;
       if (misses === MISSES_MAX) throw new Error(problem);

@@ -68,6 +68,8 @@ class PairTrial {
     const isBlind = rig.faultsAt.some(({ losesAnswers }) => losesAnswers);
     const isExplained = (): boolean => this.#isBalanced || rig.alerts.some((name) => EXCUSES.includes(name));
     this.#within(isBlind ? 3 * SETTLE_SECONDS : 10, isExplained, "an alert says why the legs are apart");
+    const isCalm = acts.every((act) => !("trouble" in act));
+    if (isCalm) this.#within(SETTLE_SECONDS, () => this.#isBalanced, "a hedge works under every kill");
 
     rig
       .trouble(SPOT, "none")

@@ -40,7 +40,8 @@ test("all that a sweep keeps of a random table's run is the same by the short cu
 test("the risk stage has no check without a limit that BareDesk has not been compared with", () => {
   const imitated = ["invalidIntent", "reducingOnly", "freeBalance"];
   const idleInBacktests = `duplicateIntent intentExpired tradingHalted venueOut reconciling outsideWindow flattening hedgeOnly
-    hedgeWaits feedDegraded staleReference dailyLoss drawdown budget hedgeRoom hedgeDepth lotStep minNotional selfCross`;
+    hedgeWaits feedDegraded staleReference dailyLoss drawdown budget hedgeRoom hedgeDepth lotStep minNotional selfCross
+    heldByHand`;
   const withoutLimits = RISK_CHECKS.filter(({ limits }) => limits === undefined).map(({ reason }) => reason);
   expect([...imitated, ...idleInBacktests.split(/\s+/)]).toEqual(expect.arrayContaining(withoutLimits));
 });
