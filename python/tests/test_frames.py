@@ -82,3 +82,9 @@ def test_a_frame_is_stored_anew_after_any_change(tmp_path: Path) -> None:
     assert len(set(texts)) == len(texts)
     shutil.rmtree(tmp_path / "inputs")
     assert stored(walk(3)) == texts[0]
+
+
+def test_a_long_frame_of_own_data_is_refused_before_it_is_written(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("tradeswarm.frames._OWN_ROWS_MAX", 2)
+    with pytest.raises(ValueError, match="extra_data: expected at most 2 rows"):
+        profit(FLAT, extra_data=FLAT.rename("mood"))

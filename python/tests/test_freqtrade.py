@@ -133,6 +133,7 @@ def test_settings_become_exits_or_are_named(body: str, exits: object, named: lis
         ("def bot_start(self): self.config['exchange']", "exchange: no config.json is read"),
         ("populate_exit_trend = IStrategy.populate_exit_trend", "expected the method populate_exit_trend"),
         ("stoploss = 0.05", "stoploss: expected a ratio below 0"),
+        ("minimal_roi = {age: 0.05 for age in range(1001)}", "minimal_roi: expected at most 1,000 steps"),
         ("minimal_roi = {'1h': 0.05}", "minimal_roi: expected ratios by whole minutes"),
         ("timeframe = '1 hour'", "timeframe: expected a length"),
     ],

@@ -41,3 +41,24 @@ class Frail(Strategy):
   expect(stderr).toContain("sees None shown");
   expect(stderr).toContain("agentFailed");
 });
+
+test.skipIf(process.platform === "win32")("a strategy that keeps too much memory fails, and is told why", async () => {
+  vi.stubEnv("TRADESWARM_PYTHON_GIB", "0.1");
+  place.write("day.csv", "time,open,high,low,close\n2024-01-01,9,9,9,9\n2024-01-02,9,9,9,9\n2024-01-03,9,9,9,9\n");
+  place.write(
+    "greedy.py",
+    `import threading
+from tradeswarm import Bars, Strategy
+
+class Greedy(Strategy):
+    bars = Bars(interval="1d")
+
+    def on_bar(self, bar):
+        self.kept = b"x" * 150_000_000
+        threading.Event().wait()
+`,
+  );
+  const { stderr } = await place.run("backtest", "greedy.py", "--data", "day.csv", "--timeout", "1m");
+  vi.stubEnv("TRADESWARM_PYTHON_GIB", "");
+  expect(stderr).toContain("its Python process has taken more than 0.1 GiB of memory");
+});

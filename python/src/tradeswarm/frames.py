@@ -24,6 +24,8 @@ _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
 AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
 _FULL_NAME = re.compile(r".+@[A-Za-z][\w-]*")
 _SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
+_OWN_ROWS_MAX = 5_000_000
+"""The engine reads no longer table of own data, and would refuse it only once it was written."""
 _files: dict[tuple[Path, str, bytes | None], Path] = {}
 """The frames that have been stored, by folder, name and digest."""
 
@@ -136,6 +138,8 @@ def _frame(option: str, table: Any, place: str) -> pd.DataFrame:
         table = table.to_pandas()
     if table.empty:
         raise ValueError(f"{place}: the frame is empty")
+    if option == "extra_data" and len(table) > _OWN_ROWS_MAX:
+        raise ValueError(f"{place}: expected at most {_OWN_ROWS_MAX:,} rows, found {len(table):,}")
     if isinstance(table, pd.Series):
         column = {"funding": "funding_rate", "extra_data": table.name}.get(option, "close")
         if column is None:

@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
 import type { ChildProcess, ChildProcessWithoutNullStreams, StdioOptions } from "node:child_process";
 import type { Socket } from "node:net";
+import { totalmem } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
+import { UserError } from "../../core/errors.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
 import { LineSplitter } from "../../store/import/line-splitter.ts";
 import { viewOf } from "../code/kept-code.ts";
@@ -17,6 +19,11 @@ export const GOES_ON = "+";
 export const LOOK_MS = 20;
 /** Interrupts the wait for a named pipe. It occurs in no text in UTF-8. */
 export const WAKE_BYTE = 0xff;
+const GIB = 1024 * 1024 * 1024;
+/** A desk runs for months, and may have a process for each of many agents. */
+export const DESK_PYTHON_BYTES_MAX: number = 2 * GIB;
+/** See python/src/tradeswarm/strategy/memory.py. */
+const MEMORY_EXIT_CODE = 86;
 const INHERITED =
   /^(?:PATH|PATHEXT|HOME|USER|USERPROFILE|(?:LOCAL)?APPDATA|SYSTEMROOT|LANG|LC_\w+|TZ|TMPDIR|TE?MP|PYTHON[A-Z]+|PYENV_(?:ROOT|VERSION)|VIRTUAL_ENV|CONDA_PREFIX|(?:DY)?LD_LIBRARY_PATH|CUDA_VISIBLE_DEVICES|\w+_NUM_THREADS)$/i;
 /** It takes the package that came with the engine, so the two always fit and nothing has to be installed. */
@@ -40,17 +47,38 @@ export function pythonCommand(
   path: string,
   env: NodeJS.ProcessEnv = process.env,
   script: string = SERVE,
+  usualBytesMax: number = Math.max(DESK_PYTHON_BYTES_MAX, totalmem() / 2),
 ): PythonCommand {
   const listed = new Set(env["TRADESWARM_PYTHON_ENV"]?.split(/[\s,]+/));
   const inherited = Object.entries(env).filter(([name]) => INHERITED.test(name) || listed.has(name));
+  const bytesMax = statedBytesMax(env) ?? usualBytesMax;
   const { kept, original, sourceOf } = viewOf(path);
   const keptEnv = kept && { TRADESWARM_KEPT_COPY: sourceOf(original), TRADESWARM_KEPT_FOLDER: kept.folder };
   return {
     program: env["TRADESWARM_PYTHON"] || (process.platform === "win32" ? "python" : "python3"),
     args: ["-c", BOOT + script, join(import.meta.dirname, "../../../python/src"), original],
     // Otherwise a set of symbols would have another order in each run.
-    env: { PYTHONHASHSEED: "0", ...Object.fromEntries(inherited), ...keptEnv },
+    env: {
+      PYTHONHASHSEED: "0",
+      ...Object.fromEntries(inherited),
+      ...keptEnv,
+      TRADESWARM_PYTHON_BYTES_MAX: String(Math.round(bytesMax)),
+    },
   };
+}
+
+/** @throws {UserError} */
+function statedBytesMax(env: NodeJS.ProcessEnv): number | undefined {
+  const stated = env["TRADESWARM_PYTHON_GIB"] ?? "";
+  if (stated === "") return undefined;
+  if (Number(stated) > 0 && Number(stated) < 1e6) return Number(stated) * GIB;
+  throw new UserError(`TRADESWARM_PYTHON_GIB: expected a number of GiB, such as 8, found ${stated}`);
+}
+
+function endText(code: number | null, signal: string | null, env: NodeJS.ProcessEnv): string {
+  if (code !== MEMORY_EXIT_CODE) return `its Python process has ended with ${signal ?? `code ${code}`}`;
+  const gib = Number((Number(env["TRADESWARM_PYTHON_BYTES_MAX"]) / GIB).toFixed(2));
+  return `its Python process has taken more than ${gib} GiB of memory: keep less between calls, or raise TRADESWARM_PYTHON_GIB`;
 }
 
 export interface PythonListener {
@@ -75,7 +103,7 @@ export function spawnPython(
   child.on("error", ({ message }) =>
     end(`Python cannot be started (${message}): install Python 3.10 or newer, or name it in TRADESWARM_PYTHON`),
   );
-  child.on("close", (code, signal) => end(`its Python process has ended with ${signal ?? `code ${code}`}`));
+  child.on("close", (code, signal) => end(endText(code, signal, env)));
   return child;
 }
 

@@ -3,9 +3,11 @@ import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ANSWER_MS_MAX } from "../../kernel/outside.ts";
 import type { RecallingService, Service } from "../../kernel/outside.ts";
-import { LOAD_MS_MAX, pythonCommand, PythonProcess, showPrinted } from "./python-process.ts";
+import { DESK_PYTHON_BYTES_MAX, LOAD_MS_MAX, pythonCommand, PythonProcess, showPrinted } from "./python-process.ts";
 
 const LOOK_MS = 50;
+/** What a strategy prints goes into its desk's log, which must stay readable. */
+const PRINTED_CHARS_MAX = 10_000;
 
 const NO_PAST = "a Python process cannot take over in the middle of a run; a supervised strategy starts anew";
 const OTHER_PAST =
@@ -61,8 +63,11 @@ class TimedProcess {
 
   constructor(path: string) {
     const onReply = (line: string): void => this.#onReply?.(line);
-    const onPrint = (line: string): void => (this.#isRepeating ? undefined : showPrinted(line));
-    this.#python = new PythonProcess(pythonCommand(path), { onReply, onPrint });
+    const onPrint = (line: string): void => (this.#isRepeating ? undefined : showPrinted(cutForLog(line)));
+    this.#python = new PythonProcess(pythonCommand(path, process.env, undefined, DESK_PYTHON_BYTES_MAX), {
+      onReply,
+      onPrint,
+    });
   }
 
   /** What it prints meanwhile has been shown in the original run. @returns whether it has given the same replies */
@@ -105,4 +110,9 @@ class TimedProcess {
   close(): void {
     this.#python.close();
   }
+}
+
+function cutForLog(line: string): string {
+  if (line.length <= PRINTED_CHARS_MAX) return line;
+  return `${line.slice(0, PRINTED_CHARS_MAX)}… (${line.length - PRINTED_CHARS_MAX} more characters)`;
 }

@@ -12,6 +12,7 @@ from .settings import number_in, slots_of
 USUAL_SLOTS = 3
 """With `_TRADABLE_SHARE` and an unlimited stake, this is what a new configuration of Freqtrade's has."""
 _TRADABLE_SHARE = 0.99
+_ROI_STEPS_MAX = 1_000
 ROI_OFF = 10
 """Files switch the ROI off with a ratio from this one on. An exchange would refuse an order that far from its price."""
 
@@ -43,6 +44,8 @@ def roi_steps(strategy: IStrategy) -> list[tuple[int, float]]:
     table = strategy.minimal_roi
     if not isinstance(table, Mapping) or not all(str(age).isdigit() for age in table):
         raise TypeError(f'minimal_roi: expected ratios by whole minutes, such as {{"0": 0.04}}, found {table!r:.100}')
+    if len(table) > _ROI_STEPS_MAX:
+        raise ValueError(f"minimal_roi: expected at most {_ROI_STEPS_MAX:,} steps, found {len(table):,}")
     steps = sorted((int(age), number_in(f"minimal_roi[{age}]", table[age], "a ratio such as 0.04")) for age in table)
     last = next((at for at, (_, gain) in enumerate(steps) if gain <= -1), len(steps))
     return steps[: last + 1]

@@ -13,6 +13,7 @@ from .desk_fields import DeskWithFields, declared_desk
 from .events import message_of, note_of, quote_of, signal_of
 from .link import Link
 from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_file, settings_of
+from .memory import limit_memory
 from .models import bound_models, declarations_of
 from .pipe import Pipe, camel
 from .turns import unpacked
@@ -27,6 +28,7 @@ _TRACEBACK_CHARS_MAX = 3_000
 def serve(path: str) -> bool:
     """Answer the engine until the run ends or the strategy fails. Return whether the engine may want another run."""
     pipe = Pipe()
+    limit_memory()
     try:
         load = pipe.receive()
         if load.get("cutsFiles"):
