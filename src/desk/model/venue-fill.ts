@@ -9,6 +9,8 @@ export interface VenueFee {
   readonly feeQuoteUnits?: Units;
   /** It was paid in an asset that the desk does not list. `feeUnits` is its worth, and leaves no balance. */
   readonly isFeePaidElsewhere?: true;
+  /** Set if nobody could price that asset, so that the fee counts as nothing. */
+  readonly unpriced?: { readonly asset: string; readonly amount: string };
 }
 
 /** Why an exchange has closed a position by itself. The last two are deliveries. */

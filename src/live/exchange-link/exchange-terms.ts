@@ -257,11 +257,12 @@ export class ExchangeTerms {
     const price = feeAsset === baseAsset ? fill.price : this.feePrices.get(`${code}/${instrument.quote}`);
     const feeQuoteUnits = unitsOf(quoteAsset, price ?? "0");
     if (feeAsset >= 0) return { feeAsset, feeUnits: unitsOf(feeAsset), feeQuoteUnits };
-    if (price === undefined)
-      this.options.log(
-        `fees paid in ${code} are missing from the profit: list an instrument with ${code}, or stop paying fees in it`,
-      );
-    return { feeAsset: quoteAsset, feeUnits: feeQuoteUnits, isFeePaidElsewhere: true };
+    const paid = { feeAsset: quoteAsset, feeUnits: feeQuoteUnits, isFeePaidElsewhere: true } as const;
+    if (price !== undefined) return paid;
+    this.options.log(
+      `fees paid in ${code} are missing from the profit: list an instrument with ${code}, or stop paying fees in it`,
+    );
+    return { ...paid, unpriced: { asset: code, amount: fee } };
   }
 
   #common(report: ExchangeOrder | ExchangeFill): Omit<VenueOrder, "filledLots"> {

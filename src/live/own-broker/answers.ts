@@ -9,6 +9,8 @@ const DIGITS = 15;
 const DECIMALS_MAX = 12;
 const AMOUNT_MAX = 1e15;
 const ROWS_MAX = 1_000_000;
+/** A broker's words are cut here before anything reads them. Messages show far fewer, so no part of a secret shows at the cut. */
+export const WORDS_CHARS_MAX = 10_000;
 /** The years 2001 to 2286, which tell milliseconds from seconds and microseconds. */
 const TIME_MS = { min: 1e12, max: 1e13 };
 const DECIMAL = /^-?\d{1,16}(?:\.\d{1,30})?$/;
@@ -90,7 +92,10 @@ export const accountAnswer = z.object(
 /** Anything but a refusal counts as sent. */
 export const submitAnswer = z.preprocess(
   (value) => (value instanceof Object && "refused" in value ? value.refused : undefined),
-  z.string({ error: "expected the broker's words as `refused`" }).optional(),
+  z
+    .string({ error: "expected the broker's words as `refused`" })
+    .transform((words) => words.slice(0, WORDS_CHARS_MAX))
+    .optional(),
 );
 
 const order = z.object(

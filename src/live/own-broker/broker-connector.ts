@@ -24,6 +24,7 @@ import { accountAnswer, quoteAnswer, submitAnswer } from "./answers.ts";
 import type { BrokerFile } from "./broker-file.ts";
 import type { BrokerListing } from "./broker-listing.ts";
 import { addUpTo, BrokerReports, ImpossibleTrade } from "./broker-reports.ts";
+import { FeeCoins } from "./fee-coins.ts";
 import { PendingCancels } from "./pending-cancels.ts";
 
 /** How long an imitated IOC order may work. A broker takes a moment to pass it on to a market. */
@@ -47,6 +48,7 @@ export class BrokerConnector implements Connector {
   readonly #listing: BrokerListing;
   readonly #reports: BrokerReports;
   readonly #cancels: PendingCancels;
+  readonly #feeCoins: FeeCoins;
   readonly #maySend: MaySend;
   readonly #closed = new AbortController();
   /** By symbol. They outlast a session, so that the next one reads what has ended it. */
@@ -69,6 +71,7 @@ export class BrokerConnector implements Connector {
     this.#listing = listing;
     this.#reports = new BrokerReports(file, listing);
     this.#cancels = new PendingCancels(file.pollMs);
+    this.#feeCoins = new FeeCoins(file);
     this.#maySend = maySend;
   }
 
@@ -216,6 +219,11 @@ export class BrokerConnector implements Connector {
   async holdings(): Promise<ExchangeHoldings> {
     const { balances } = await this.#watched(this.#file.ask("account", [], accountAnswer));
     return { balances: Object.entries(balances).map(([asset, total]) => ({ asset, total })) };
+  }
+
+  async feePrices(pairs: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const prices = await Promise.all(pairs.map(async (pair) => [pair, await this.#feeCoins.priceOf(pair)] as const));
+    return new Map(prices.flatMap(([pair, price]) => (price === undefined ? [] : [[pair, price] as const])));
   }
 
   async close(): Promise<void> {

@@ -14,7 +14,7 @@ import { importAgentFile, newCopy } from "../../runs/inputs/module-hooks.ts";
 import { FileWatch } from "../../runs/watchdog/file-watch.ts";
 import { readSecrets, withoutSecrets } from "../../store/keys/secrets.ts";
 import { pathText } from "../../world/scenario/finding.ts";
-import { timeAnswer } from "./answers.ts";
+import { timeAnswer, WORDS_CHARS_MAX } from "./answers.ts";
 import type { Broker, BrokerSettings, BrokerTimeInForce, OpenBroker } from "./broker.ts";
 import { LOADED_BROKERS } from "./loaded-brokers.ts";
 
@@ -118,7 +118,7 @@ export class BrokerFile {
     if (issue.code === "unrecognized_keys") throw this.mistake(`${method}(): ${issue.keys[0]}: ${issue.message}`);
     const found = issue.path.reduce((holder, key) => Reflect.get(Object(holder) as object, key) as unknown, answer);
     const place = issue.path.length === 0 ? "" : `${pathText(issue.path)}: `;
-    const shown = this.#masked(inspect(found, { depth: 1, breakLength: Infinity, maxStringLength: null }));
+    const shown = this.#masked(inspect(found, { depth: 1, breakLength: Infinity, maxStringLength: WORDS_CHARS_MAX }));
     throw this.mistake(`${method}(): ${place}${issue.message}, found ${shown.slice(0, FOUND_CHARS_MAX)}`);
   }
 
@@ -132,7 +132,7 @@ export class BrokerFile {
   }
 
   #masked(text: string): string {
-    return withoutSecrets(text, this.#secrets);
+    return withoutSecrets(text.slice(0, 2 * WORDS_CHARS_MAX), this.#secrets);
   }
 
   #secret(name: string): string {

@@ -47,6 +47,21 @@ function fakeTime() {
   onTestFinished(() => void vi.useRealTimers());
 }
 
+test("a fee's coin is priced where the broker lists it, in any usual spelling", async () => {
+  const { broker, connector } = await connected();
+  broker.methods.instrument = (symbol) => {
+    if (symbol === "BNBUSD") throw new Error("404");
+    return symbol === "BNB-USD" ? { currency: "USD", base: "BNB", tick: 0.01, lot: 1 } : undefined;
+  };
+  expect(await connector.feePrices?.(["BNB/USD", "KCS/USD"])).toEqual(new Map([["BNB/USD", "99.99"]]));
+});
+
+test("a refusal's words are cut before anything reads them", async () => {
+  const { broker, connector } = await connected();
+  broker.methods.submit = () => ({ refused: "no ".repeat(1e5) });
+  expect((await failureOf(connector.submit(BUY))).length).toBeLessThan(10_100);
+});
+
 describe("loading", () => {
   test("names every missing method, and a misspelt one", async () => {
     const broker = new PlayedBroker();
