@@ -2,9 +2,17 @@ import { mkdirSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { unitsText } from "../../core/units-text.ts";
+import type { EarlierFill } from "../../desk/journal/earlier-fills.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { exitPrices, fillTextOf, valueFill, valueFunding, watchFills } from "../../runs/events/desk-fills.ts";
+import {
+  exitPrices,
+  fillTextOf,
+  valueFill,
+  type ValuedFill,
+  valueFunding,
+  watchFills,
+} from "../../runs/events/desk-fills.ts";
 import { marketDaysOf } from "../../runs/performance/sources/local-calendars.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { EquityRow, FillRow, FundingRow, SessionSummary } from "../../runs/summary/session-results.ts";
@@ -12,6 +20,7 @@ import { continueSummary, RESULT_FILES } from "../../runs/summary/session-result
 import { writeAtomically } from "../../store/write-atomically.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { lostFills } from "./lost-fills.ts";
 import { RowFile } from "./row-file.ts";
 import { readSummary } from "./session-report.ts";
 import { thinEquity } from "./thin-equity.ts";
@@ -48,6 +57,7 @@ export interface DeskResultsOptions {
 /**
  * Writes a desk's summary, equity curve and fills as it trades, and continues those of earlier epochs. A fill is written
  * here before the journal commits it. So a crash loses none, and one that the next epoch books again is recognized.
+ * What a power cut takes from the files comes back from the journal, and they are synced long before that forgets it.
  */
 export class DeskResults implements DeskObserver {
   readonly #desk: Desk;
@@ -67,6 +77,8 @@ export class DeskResults implements DeskObserver {
   /** It is larger than the summary, so orders alone do not make it due. */
   #makerDueNs = -Infinity;
   #trouble: string | undefined;
+  /** The journal's fills that the files lack, until the desk knows the rates at which to value them. */
+  #lost: readonly EarlierFill[] = [];
   #last: { readonly bookedNs: number; readonly timeNs: number; readonly isKnown: boolean } | undefined;
   #thinning = Promise.resolve();
   #thinnedNs = -Infinity;
@@ -107,6 +119,8 @@ export class DeskResults implements DeskObserver {
     desk.observers.add(this);
     desk.record.plotListeners.add((point) => this.#plots.add(point));
     watchFills(desk, (fill, agent, cause) => this.#addFill(fill, agent, cause));
+    const { listing, reportingAsset } = desk.options;
+    if (listing.markets.every(({ listed }) => listed.quoteAsset === reportingAsset)) this.#restore();
   }
 
   /** Values a new desk before its first fill, so that the curve starts at the opening balance. */
@@ -133,6 +147,7 @@ export class DeskResults implements DeskObserver {
   onValued(): void {
     // A restarted desk has no prices yet, which would look like a jump in profit.
     if (!this.#desk.equity.isOpen || !this.#options.isLeader()) return;
+    this.#restore();
     const summary = this.#summary();
     const maker = this.#readMaker();
     this.#addEquity(summary, maker);
@@ -141,6 +156,7 @@ export class DeskResults implements DeskObserver {
     const isSummaryDue = summary.timeNs >= this.#summaryDueNs || this.#trouble !== undefined;
     if (isSummaryDue) this.#summaryDueNs = summary.timeNs + SUMMARY_NS;
     this.#flush(isSummaryDue ? summary : undefined, isMakerDue ? maker : undefined);
+    this.#sync((file) => file.syncSoon());
     if (summary.timeNs - this.#thinnedNs < NS_PER_HOUR) return;
     this.#thinnedNs = summary.timeNs;
     this.#thinning = this.#thinning.then(() => this.#thin());
@@ -159,6 +175,7 @@ export class DeskResults implements DeskObserver {
     const maker = isOpen ? this.#readMaker() : undefined;
     if (isOpen) this.#addEquity(summary, maker);
     this.#flush(summary, maker);
+    this.#sync((file) => file.sync());
     return summary;
   }
 
@@ -176,12 +193,37 @@ export class DeskResults implements DeskObserver {
     this.#equity.recover();
     if (existsSync(join(this.#options.folder, RESULT_FILES.plots))) this.#plots.recover();
     if (existsSync(join(this.#options.folder, RESULT_FILES.charts))) this.#charts.recover();
-    if (existsSync(join(this.#options.folder, RESULT_FILES.transfers))) this.#transfers.recover();
+    const hasTransfers = existsSync(join(this.#options.folder, RESULT_FILES.transfers));
+    const transfers = (hasTransfers ? this.#transfers.recover() : []).map((line) => JSON.parse(line) as FillRow);
     if (existsSync(join(this.#options.folder, RESULT_FILES.funding))) this.#funding.recover();
-    for (const line of this.#fills.recover()) {
-      const row = JSON.parse(line) as FillRow;
+    const fills = this.#fills.recover().map((line) => JSON.parse(line) as FillRow);
+    if (this.#earlier !== undefined) this.#lost = lostFills(this.#desk, { fills, transfers });
+    // An agent's rows may all be among the lost ones.
+    if (this.#lost.length > 0 && (fills.at(0)?.number ?? 1) === 1) this.#fillCounts.clear();
+    for (const row of fills) {
       this.#earlierFills.add(keyOf(row));
       this.#fillCounts.set(row.agent, row.number);
+    }
+  }
+
+  #restore(): void {
+    const lost = this.#lost;
+    if (lost.length === 0) return;
+    this.#lost = [];
+    for (const { fill, agent, cause, plan } of lost) {
+      const row = this.#rowOf(fill, agent, { ...valueFill(this.#desk, fill, plan), spread: 0, slippage: 0 });
+      this.#addRow(row, cause, row.timeNs);
+    }
+    this.#options.log(
+      `rows of fills that ${this.#options.folder} had lost, and the journal has restored: ${lost.length}`,
+    );
+  }
+
+  #sync(sync: (file: RowFile<FillRow> | RowFile<FundingRow>) => void): void {
+    try {
+      for (const file of [this.#fills, this.#transfers, this.#funding]) sync(file);
+    } catch (error) {
+      this.#onTrouble(error as Error);
     }
   }
 
@@ -234,25 +276,30 @@ export class DeskResults implements DeskObserver {
   }
 
   #addFill(fill: VenueFill, subAccount: number, cause: string | undefined): void {
-    const { timeNs: venueTimeNs, agent, ...text } = fillTextOf(this.#desk, fill, subAccount);
     const { nowNs } = this.#desk.acting;
     const isLate = fill.venueTimeNs < Math.max(this.#startNs, nowNs - LATE_NS);
-    const row: FillRow = {
-      timeNs: venueTimeNs,
-      epoch: this.#options.epoch,
-      agent,
-      number: (this.#fillCounts.get(agent) ?? 0) + 1,
-      ...text,
-      valued: { ...valueFill(this.#desk, fill), ...(isLate && { spread: 0, slippage: 0 }) },
-    };
+    const valued = { ...valueFill(this.#desk, fill), ...(isLate && { spread: 0, slippage: 0 }) };
+    const row = this.#rowOf(fill, subAccount, valued);
     if (cause === undefined)
       this.#last = { bookedNs: nowNs, timeNs: row.timeNs, isKnown: this.#earlierFills.has(keyOf(row)) };
     // An internal fill has no id. It shares the fate and the time of the venue's fill that brought it about.
     const { timeNs = nowNs, isKnown = false } = this.#last?.bookedNs === nowNs ? this.#last : {};
-    if (isKnown) return;
+    if (!isKnown) this.#addRow(row, cause, timeNs);
+  }
+
+  #rowOf(fill: VenueFill, subAccount: number, valued: ValuedFill): FillRow {
+    const { timeNs, agent, ...text } = fillTextOf(this.#desk, fill, subAccount);
+    const unpricedFees = [fill, ...(fill.otherFees ?? [])].flatMap(({ unpriced }) => unpriced ?? []);
+    const number = (this.#fillCounts.get(agent) ?? 0) + 1;
+    const row = { timeNs, epoch: this.#options.epoch, agent, number, ...text, valued };
+    return unpricedFees.length === 0 ? row : { ...row, unpricedFees };
+  }
+
+  /** @param timeNs of a transfer */
+  #addRow(row: FillRow, cause: string | undefined, timeNs: number): void {
     if (isNoTrade(cause)) this.#transfers.add({ ...row, number: 0, timeNs, cause });
     else {
-      this.#fillCounts.set(agent, row.number);
+      this.#fillCounts.set(row.agent, row.number);
       this.#fills.add(row);
     }
     this.#summaryDueNs = -Infinity;
@@ -274,11 +321,14 @@ export class DeskResults implements DeskObserver {
       writeAtomically(this.#summaryPath, `${JSON.stringify(summary, undefined, 2)}\n`);
       this.#trouble = undefined;
     } catch (error) {
-      const { message } = error as Error;
-      if (message !== this.#trouble)
-        this.#options.log(`the results in ${this.#options.folder} cannot be written: ${message}`);
-      this.#trouble = message;
+      this.#onTrouble(error as Error);
     }
+  }
+
+  #onTrouble({ message }: Error): void {
+    if (message !== this.#trouble)
+      this.#options.log(`the results in ${this.#options.folder} cannot be written: ${message}`);
+    this.#trouble = message;
   }
 }
 

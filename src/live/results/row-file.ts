@@ -1,5 +1,8 @@
 import {
   closeSync,
+  existsSync,
+  fdatasync,
+  fdatasyncSync,
   fstatSync,
   ftruncateSync,
   openSync,
@@ -21,6 +24,7 @@ const WAITING_ROWS_MAX = 100_000;
 export class RowFile<Row> {
   readonly #path: string;
   #waiting: string[] = [];
+  #isSynced = true;
 
   constructor(path: string) {
     this.#path = path;
@@ -57,6 +61,22 @@ export class RowFile<Row> {
       }
     });
     this.#waiting = [];
+    this.#isSynced = false;
+  }
+
+  /** Has the disk take the rows that were written, and does not wait for it. After a failure, the next call tries again. */
+  syncSoon(): void {
+    if (this.#isSynced) return;
+    const file = openSync(this.#path, "a");
+    this.#isSynced = true;
+    fdatasync(file, (error) => {
+      closeSync(file);
+      if (error !== null) this.#isSynced = false;
+    });
+  }
+
+  sync(): void {
+    if (existsSync(this.#path)) this.#withFile((file) => fdatasyncSync(file));
   }
 
   /** Replaces the rows so far by fewer. Rows may be added meanwhile. It gives up if another process has replaced the file. */

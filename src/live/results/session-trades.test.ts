@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -15,12 +15,16 @@ import { writeSessionReport } from "./session-report.ts";
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market", tag: "dip" } as const;
 const BRACKET = { ...BUY, exits: { stopTicks: 297_000, profitTicks: 305_000 } };
 
+function log(text: string): void {
+  expect(text).toContain("the journal has restored");
+}
+
 /** @param capitals of each agent, at the first start and the later ones */
 function session(options: UnattendedOptions, ...capitals: number[]) {
   const folder = mkdtempSync(join(tmpdir(), "session-trades-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const rig = new UnattendedDesk(options);
-  const shared = { folder, market: "one", keepsAll: true, isLeader: () => true, log: expect.unreachable };
+  const shared = { folder, market: "one", keepsAll: true, isLeader: () => true, log };
   const scenarioIn = (epoch: number) => {
     const capital = capitals.at(epoch - 1) ?? capitals.at(-1);
     return { ...rig.scenario, agents: rig.scenario.agents.map((group) => ({ ...group, capital })) };
@@ -37,6 +41,34 @@ function session(options: UnattendedOptions, ...capitals: number[]) {
   };
   return { rig: rig.start(), report, folder };
 }
+
+test.each([0, 1])("rows that a power cut has taken after the first %d come back from the journal", async (kept) => {
+  const { rig, report, folder } = session({ kind: "spot" });
+  rig.submit(BRACKET).run(2).move(296_000).run(3).crash();
+  const read = (file: string): string[] => readFileSync(join(folder, file), "utf8").split(/(?<=\n)/);
+  const files = ["fills.ndjson", "transfers.ndjson"];
+  const counts = files.map((file) => read(file).length);
+  for (const file of files)
+    writeFileSync(
+      join(folder, file),
+      read(file)
+        .slice(0, file === files[0] ? kept : 0)
+        .join(""),
+    );
+  rig.start().run(3).crash().start().run(3);
+  expect(files.map((file) => read(file).length)).toEqual(counts);
+  expect((await report()).trades).toMatchObject([{ agent: "a-1", tag: "dip", exitReason: "stop" }]);
+});
+
+test("a fee that nobody could price is a doubt in the result", async () => {
+  const { rig, report } = session({ kind: "contract" });
+  rig.extraMsOf = (message) => {
+    if (message.kind === "filled") Object.assign(message.fill, { unpriced: { asset: "BNB", amount: "0.002" } });
+    return [0];
+  };
+  rig.submit(BUY).submit(BUY).run(3);
+  expect((await report()).text.replaceAll(/\s+/g, " ")).toContain("Fees of 0.004 BNB are missing");
+});
 
 test("a liquidation is named in the agents' trades, which share its fee and charge", async () => {
   const { rig, report } = session({ kind: "contract" });

@@ -61,7 +61,9 @@ export interface FillRow extends FillText {
   /** Counts the agent's rows, from 1. */
   readonly number: number;
   readonly valued?: ValuedFill;
-  /** Only in a transfer, which changes a position without a trade: `fee`, `dust` or `outside`. */
+  /** The fees that nobody could price, which `fee` lacks. */
+  readonly unpricedFees?: readonly { readonly asset: string; readonly amount: string }[];
+  /** Only in a transfer, which changes a position without a trade: `fee`, `dust`, `outside`, `holds` or `split`. */
   readonly cause?: string;
 }
 

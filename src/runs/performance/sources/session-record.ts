@@ -37,8 +37,9 @@ export interface SessionFacts {
 export async function sessionRecord(folder: string, facts: SessionFacts): Promise<TrackRecord | undefined> {
   const { summary, mode, originMs } = facts;
   const transfers = join(folder, RESULT_FILES.transfers);
+  const unpriced = new Map<string, number>();
   const fills = attributeFills(
-    await readFills(join(folder, RESULT_FILES.fills), originMs),
+    await readFills(join(folder, RESULT_FILES.fills), originMs, unpriced),
     existsSync(transfers) ? await readFills(transfers, originMs) : [],
   );
   const instrument = fills.at(0)?.instrument ?? facts.instrument;
@@ -91,6 +92,13 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   const findings = [...details.findings];
   for (const sentence of summary.fundingWarnings ?? [])
     findings.push({ check: "funding", severity: "warning", sentence });
+  if (unpriced.size > 0) {
+    const amounts = Array.from(unpriced, ([asset, amount]) => `${Number(amount.toPrecision(8))} ${asset}`).join(
+      " and ",
+    );
+    const sentence = `Fees of ${amounts} are missing from the costs and the profit, because nobody quoted a price for them: the real result is worse by their worth.`;
+    findings.push({ check: "fees", severity: "warning", sentence });
+  }
   if (summary.loweredCapital !== undefined) {
     const sentence = `The capital was lowered from ${summary.capital} to ${summary.loweredCapital} ${summary.asset}. The whole desk's returns and drawdowns here are shares of the higher amount, so the later ones look smaller than they were.`;
     findings.push({ check: "capital", severity: "warning", sentence });
@@ -135,11 +143,12 @@ export async function readFunding(
   return [...payments.values()];
 }
 
-async function readFills(path: string, originMs: number): Promise<SessionFill[]> {
+/** @param unpriced gets the sums of the fees that have no price, by asset */
+async function readFills(path: string, originMs: number, unpriced?: Map<string, number>): Promise<SessionFill[]> {
   const fills: SessionFill[] = [];
-  for await (const { timeNs, agent, venue, symbol, side, price, qty, fee, valued, cause, liquidity } of rowsOf<FillRow>(
-    path,
-  )) {
+  for await (const row of rowsOf<FillRow>(path)) {
+    const { timeNs, agent, venue, symbol, side, price, qty, fee, valued, cause, liquidity, unpricedFees = [] } = row;
+    for (const { asset, amount } of unpricedFees) unpriced?.set(asset, (unpriced.get(asset) ?? 0) + Number(amount));
     const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
     const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
     fills.push({ timeMs, agent, venue, instrument: symbol, side, ...amounts, cause, liquidity });
