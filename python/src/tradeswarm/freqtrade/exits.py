@@ -45,7 +45,7 @@ def roi_steps(strategy: IStrategy) -> list[tuple[int, float]]:
     if not isinstance(table, Mapping) or not all(str(age).isdigit() for age in table):
         raise TypeError(f'minimal_roi: expected ratios by whole minutes, such as {{"0": 0.04}}, found {table!r:.100}')
     if len(table) > _ROI_STEPS_MAX:
-        raise ValueError(f"minimal_roi: expected at most {_ROI_STEPS_MAX:,} steps, found {len(table):,}")
+        raise TypeError(f"minimal_roi: expected at most {_ROI_STEPS_MAX:,} steps, found {len(table):,}")
     steps = sorted((int(age), number_in(f"minimal_roi[{age}]", table[age], "a ratio such as 0.04")) for age in table)
     last = next((at for at, (_, gain) in enumerate(steps) if gain <= -1), len(steps))
     return steps[: last + 1]
