@@ -126,8 +126,9 @@ export interface Exchange {
 
 /**
  * One account at an exchange. Amounts are plain decimal text, quantities are in the base asset, and times are Unix
- * milliseconds by the exchange's clock. A connector never repeats or queues an order. It keeps the exchange's rate limits,
- * with a reserve for cancels. Methods fail with a `ConnectorError`; any other error counts as an unknown outcome.
+ * milliseconds by the exchange's clock. A connector never queues an order, and repeats one only by another way, after a
+ * definite refusal. It keeps the exchange's rate limits, with a reserve for cancels. Methods fail with a `ConnectorError`;
+ * any other error counts as an unknown outcome.
  */
 export interface Connector {
   /** How long after it was sent an order can still take effect. */

@@ -68,7 +68,7 @@ test("a desk starts with the exchange that answers, and takes the other in once 
   await eventually(async () => expect(await stopsAt(spot)).toEqual([3_038]));
   await spot.move(ETH, 3_030);
   await eventually(async () => expect(await fillsAt(spot, "buy")).toBe(1));
-  expect(told()).toContain("BINANCE-USDM: the desk has started without it");
+  await eventually(() => expect(told()).toContain("BINANCE-USDM: the desk has started without it"));
   expect((await place.run("status", "--desk", "desk")).stdout).toMatch(/partly held back +BINANCE-USDM DOWN/);
 
   chats.telegram.type("/flatten");

@@ -7,6 +7,8 @@ import { openBinance } from "../../connectors/binance/client/open-binance.ts";
 import { UsdmConnector } from "../../connectors/binance/client/usdm-connector.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { Body } from "../../testing/test-exchange.ts";
+import { ConnectorError } from "../../connectors/connector.ts";
+import { OrderEntry } from "../../connectors/fix/order-entry.ts";
 import { ExchangeTerms } from "./exchange-terms.ts";
 
 const SPOT = { exchange: "binance", product: "spot" } as const;
@@ -175,6 +177,22 @@ test("agents on opposite sides of a contract pay each other its funding, althoug
     expect(long).toBeLessThan(0n);
     expect([house, short]).toEqual([0n, -long]);
   });
+});
+
+test("an exit that the FIX session refuses goes by REST, and an entry does not", async () => {
+  const rig = await ConnectedDesk.open({ ...SPOT, fix: {} });
+  await rig.start();
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 1_000 });
+  await eventually(() => expect(rig.fillLots).toHaveLength(1));
+  const refusal = new ConnectorError("refused", "-2010 FIX API trading is not enabled.");
+  const submit = vi.spyOn(OrderEntry.prototype, "submit").mockRejectedValue(refusal);
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 1_000 });
+  await eventually(() => expect(rig.statuses).toContain("rejected refusedByExchange"));
+  rig.flatten();
+  await eventually(async () =>
+    expect(await rig.read("myTrades")).toMatchObject([{ isBuyer: true }, { isBuyer: false }]),
+  );
+  expect(submit).toHaveBeenCalledTimes(2);
 });
 
 test("a short pays each dividend once, also one that falls due while the desk is away", async () => {
