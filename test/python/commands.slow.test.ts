@@ -42,7 +42,7 @@ class Frail(Strategy):
   expect(stderr).toContain("agentFailed");
 });
 
-test.skipIf(process.platform === "win32")("a strategy that keeps too much memory fails, and is told why", async () => {
+test("a strategy that keeps too much memory fails, and is told why", async () => {
   vi.stubEnv("TRADESWARM_PYTHON_GIB", "0.1");
   place.write("day.csv", "time,open,high,low,close\n2024-01-01,9,9,9,9\n2024-01-02,9,9,9,9\n2024-01-03,9,9,9,9\n");
   place.write(

@@ -22,7 +22,11 @@ export interface EarlierFill {
 interface Books {
   planOf(clientOrderId: string): OrderPlan | undefined;
   /** One side of a trade inside the desk, as its observers were told of it. */
-  innerFillOf(entry: Extract<DeskEntry, { kind: "positionTransferred" | "feeTakenInKind" }>, agent: number): VenueFill;
+  innerFillOf(
+    entry: Extract<DeskEntry, { kind: "positionTransferred" | "feeTakenInKind" }>,
+    agent: number,
+    atNs: Nanos,
+  ): VenueFill;
 }
 
 /** The latest fills in the journal since its checkpoint. A desk's results take from it what a power cut has taken from them. */
@@ -42,7 +46,7 @@ export class EarlierFills implements DurableStage {
     } else if (entry.kind === "positionTransferred" || entry.kind === "feeTakenInKind") {
       const isFee = entry.kind === "feeTakenInKind";
       for (const agent of isFee ? [entry.agent] : partiesOf(entry)) {
-        const fill = { ...this.#books.innerFillOf(entry, agent), venueTimeNs: bookedNs };
+        const fill = this.#books.innerFillOf(entry, agent, bookedNs);
         this.#add({ fill, agent, plan: undefined, cause: isFee ? "fee" : entry.cause, bookedNs });
       }
     }

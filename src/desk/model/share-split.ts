@@ -61,9 +61,14 @@ export function splitText({ newShares, oldShares }: SplitRatio): string {
   return `a split of ${newShares} for ${oldShares}`;
 }
 
-/** With the fraction of a lot that a broker pays out in cash. */
-export function lotsAfter(lots: Lots, { newShares, oldShares }: SplitRatio): number {
-  return (lots * newShares) / oldShares;
+/** Without the fraction of a lot, which a broker pays out in cash. */
+export function lotsAfter(lots: Lots, { newShares, oldShares }: SplitRatio): Lots {
+  return Math.trunc((lots * newShares) / oldShares) + 0;
+}
+
+/** The old lots that add nothing to the new ones. */
+export function oddLotsOf(lots: Lots, ratio: SplitRatio): Lots {
+  return lots - Math.ceil((lotsAfter(lots, ratio) * ratio.oldShares) / ratio.newShares);
 }
 
 /** Restates the prices and quantities of exits at any depth. It goes by the fields' names, and rounds lots up so that they still cover their position. */
@@ -75,7 +80,7 @@ export function afterSplit<Terms>(terms: Terms, ratio: SplitRatio): Terms {
     if (typeof found !== "number") return found;
     if (name === "entryTicks") return found / factorOf(ratio);
     if (name.endsWith("Ticks")) return ticksAfter(found, ratio);
-    return name === "lots" || name.endsWith("Lots") ? Math.ceil(lotsAfter(found, ratio)) : found;
+    return name === "lots" || name.endsWith("Lots") ? Math.ceil((found * ratio.newShares) / ratio.oldShares) : found;
   };
   return convert(terms, "") as Terms;
 }

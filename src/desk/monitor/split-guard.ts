@@ -180,12 +180,25 @@ export class SplitGuard implements DeskObserver {
       if (order.isExit && order.legs.some(({ triggerTicks }) => triggerTicks !== undefined))
         contingent.hold({ ...afterSplit(terms, ratio), label: undefined, endsWhenFlat: true });
     }
+    this.#payOutOddLots(market, ratio);
     for (const agent of holdersOf(this.#desk, market)) contingent.plans.split({ agent, market }, ratio);
-    this.#path.inner.split(market, ratio, sharePriceTicks(this.#desk, market));
+    this.#path.inner.split(market, ratio);
     this.#followerOf(market)?.takeShares(market);
     this.#desk.splits.delete(market);
     this.#pastJumps.delete(market);
     this.#takePrice(market);
+  }
+
+  /** Their cash comes as a deposit, so the accounts' loss limits take them for a withdrawal. */
+  #payOutOddLots(market: number, ratio: SplitRatio): void {
+    const { listing, rules, valuation, scopes, equity } = this.#desk;
+    const { venue, listed } = listing.markets[market];
+    const oldTicks = Math.max(1, Math.round(sharePriceTicks(this.#desk, market) * factorOf(ratio)));
+    const lots = this.#path.inner.payOutOddLots(market, ratio, oldTicks);
+    if (rules[market]?.kind !== "spot") return;
+    const worthUnits = valuation.worthOf(listed.quoteAsset, lots * oldTicks * listed.tickLotUnits) ?? 0;
+    for (const scope of [scopes.portfolio, scopes.find("venue", listing.venues[venue])])
+      if (scope !== undefined) equity.shift(scope.number, 0 - worthUnits);
   }
 
   /** The present price counts from now on, and the exits meet it. */

@@ -173,10 +173,10 @@ export class Portfolio {
       const addedLots = buyer === HOUSE ? 0 - qtyLots : qtyLots;
       this.subAccounts[buyer === HOUSE ? seller : buyer].positions[market].split(addedLots);
       this.positions[market].split(addedLots);
-    } else {
-      this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
-      this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
+      return;
     }
+    this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
+    this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
     if (fees === undefined) return;
     assert(buyer === HOUSE || seller === HOUSE, "only the house passes fees on");
     const agent = buyer === HOUSE ? seller : buyer;

@@ -168,7 +168,7 @@ export class PositionChanges {
       basis.lots += sign * filledLots;
       if (factor <= 0) return;
       basis.price /= factor;
-      entryFees[key] = (entryFees[key] ?? 0) / factor + fill.fee / (Math.abs(basis.lots) * lot);
+      entryFees[key] = (entryFees[key] ?? 0) / factor;
       return;
     }
     const lots = isExit ? Math.min(filledLots, Math.abs(basis.lots)) : filledLots;
