@@ -58,7 +58,7 @@ describe("a close into a hollow book", () => {
   test.each<[string, (rig: ThinRig) => unknown]>([
     ["further calls", (rig) => rig.call(close).call((agent) => agent.target({}))],
     ["a restart", (rig) => rig.crash().run(100).start()],
-    ["a halt", (rig) => rig.kill("halt").run(100).kill("release")],
+    ["a breaker's halt", (rig) => rig.kill("halt", "the desk").run(100).kill("release")],
     ["an outage", (rig) => rig.trouble(SPOT, "outage").run(100).trouble(SPOT, "none")],
   ])("keeps its bound through %s", (_, interrupt) => {
     const rig = blocked();

@@ -198,13 +198,13 @@ test("status says whose stop rests, and whose waits and why", () => {
   );
 });
 
-test("status says that a person's halt turns a waiting stop off", () => {
+test("status says that `kill --all-orders` turns a waiting stop off", () => {
   const stage = staged([
     { member: "trend", lots: 20_000, stopPrice: 2940 },
     { member: "carry", lots: -1_000, stopPrice: 3060 },
   ]);
   const { kill, path } = stage.desk.desk;
-  kill.engage(path.risk.desk.scopes.find("strategy", "carry")!, "halt", { by: "ann", nowNs: 0 });
+  kill.engage(path.risk.desk.scopes.find("strategy", "carry")!, "halt", { by: "ann, with --all-orders", nowNs: 0 });
   stage.pass(1_000);
   expect(holdingText(holdingsOf(stage.desk.desk)[1])).toContain("UNPROTECTED until you resume");
 });

@@ -114,14 +114,14 @@ describe.each([
     }
   });
 
-  test("waits under an operator's halt, and is named if its stop is at the desk", () => {
+  test("waits only after `kill --all-orders`, and is named if its stop is at the desk", () => {
     const rig = long({ kind, fields: "stops: desk" }).run(5);
     expect([rig.alerts, holdingText(holdingsOf(rig.desk)[0])]).toEqual([
       ["stopNotResting"],
       expect.stringContaining("UNPROTECTED"),
     ]);
-    expect(rig.kill("halt").run(1).move(296_000).run(30).held()).toBe(lots);
-    expect(rig.kill("release").run(2).held()).toBe(0);
+    expect(rig.kill("halt").kill("halt", "operator, with --all-orders").run(1).move(296_000).run(30).held()).toBe(lots);
+    expect(rig.kill("release").kill("halt").run(2).held()).toBe(0);
   });
 
   test("is closed by an operator who halts and then flattens, and the halt still stops entries", () => {

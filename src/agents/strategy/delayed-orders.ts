@@ -92,7 +92,7 @@ export function endOfDelay(scene: DeskScene, own: OwnOrder, delay: Delay, isRest
   if (order.timeInForce === "GTD" && host.nowNs >= (order.expireTimeNs ?? 0)) return { status: "expired" };
   if (delay.closesOnly && lotsToPlace(scene, own) === 0 && !awaitsEntry(scene, own)) return { status: "canceled" };
   const isEntry = isLateEntry(scene, own, delay);
-  if (isRestored ? store.haltedMs(market) > -Infinity : store.isHalted(market, isEntry ? "entry" : "exit"))
+  if (isRestored ? delay.sinceMs <= store.haltedMs(market) : store.isHalted(market, isEntry ? "entry" : "exit"))
     return { status: "canceled", why: "a halt or a loss limit has ended it" };
   const isTooLate = isEntry && nowMs >= delay.untilMs && store.mayTrade(market, "other") && takes(scene, own);
   return isTooLate ? { status: "expired", why: "the price has passed it while it could not be placed" } : undefined;

@@ -68,6 +68,8 @@ export class KillSwitch implements DurableStage {
   readonly #write: (entry: SwitchEntry) => void;
   /** How many orders that waited at the desk each kill of this epoch has canceled. */
   readonly #canceledAtDesk = new WeakMap<Kill, number>();
+  /** When a person has last halted each scope, even if that halt is over. */
+  readonly #haltedNs = new Map<Scope, Nanos>();
   #kills: Kill[] = [];
 
   /** @param write appends to the journal */
@@ -142,6 +144,12 @@ export class KillSwitch implements DurableStage {
     return this.#path.risk.desk.scopes.of(market, agent).includes(scope);
   }
 
+  /** When a person has last halted an agent in a market; -Infinity if never. */
+  haltedNs({ agent, market }: Holder): Nanos {
+    const scopes = this.#path.risk.desk.scopes.of(market, agent);
+    return Math.max(...scopes.map((scope) => this.#haltedNs.get(scope) ?? -Infinity));
+  }
+
   /** Lifts the halt of the last shutdown. The scope's other kills stay, and count only the orders that are not yet gone. */
   endShutdown(scope: Scope): void {
     this.release(scope, SHUTDOWN);
@@ -207,6 +215,7 @@ export class KillSwitch implements DurableStage {
     for (const kill of this.#kills) {
       const { scope, grade, by } = kill;
       holdsCloses[scope.number] ||= isHaltByPerson(kill);
+      if (isHaltByPerson(kill)) this.#haltedNs.set(scope, Math.max(kill.atNs, this.#haltedNs.get(scope) ?? 0));
       desk.holdsExits[scope.number] ||= holdsExits(kill);
       // Whoever asks for silence and then flattens means the latter.
       if (grade === "flatten" && scope.kind === "portfolio" && !isAutomatic(by)) desk.holdsExits.fill(false);

@@ -15,6 +15,7 @@ import {
   uncoveredPositions,
   valuedPosition,
 } from "../../desk/monitor/liquidation.ts";
+import { mayHaveSplit } from "../../desk/risk/price-jump.ts";
 import type { Budget } from "../../desk/risk/risk-desk.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
@@ -78,11 +79,11 @@ export class BudgetMargins implements DeskObserver {
       if (holders.every((holder) => this.#isKnown(path, holder))) this.#lookAt(path, holders, worthAt(budget, venue));
   }
 
-  /** Until its account has been compared, a stop may have closed a position unseen. */
+  /** Until its account has been compared, a stop may have closed a position unseen, or a share may have split. */
   #isKnown({ risk }: OrderPath, { market }: Holder): boolean {
     const { listing, isReconciling, arePositionsKnown } = risk.desk;
     const { venue } = listing.markets[market];
-    return !isReconciling[venue] || arePositionsKnown[venue];
+    return (!isReconciling[venue] || arePositionsKnown[venue]) && !mayHaveSplit(risk.desk, market);
   }
 
   #lookAt(path: OrderPath, holders: readonly Holder[], worthUnits: Units): void {

@@ -89,7 +89,7 @@ test("an order that rests is canceled when a limit becomes too small for it, or 
   expect(told.slice(3)).toEqual([canceled(1)]);
 });
 
-test("without a collar, a market order trades in any spread", () => {
+test("even without a collar, a market order does not cross any spread", () => {
   const told: string[] = [];
   const gap: Act = (agent, market) => {
     agent.submit(market, { side: "buy", qtyLots: 10, priceTicks: 1_000 });
@@ -100,7 +100,7 @@ test("without a collar, a market order trades in any spread", () => {
     outside: { maker: scripted({ 1: gap }) },
   });
   world.kernel.run(3 * NS_PER_SECOND);
-  expect(told.at(-1)).toBe("1 buy 10 at 100000, 0 left");
+  expect(told.at(-1)).toBe("1 canceled: 0 filled, 0 left at 0, noLiquidity");
 });
 
 test("when a loss reaches its limit, resting orders that could open something are canceled, and exits stay", () => {

@@ -134,12 +134,15 @@ describe.each([
   });
 });
 
-test("a market order closes a position in a wide spread", () => {
-  expect(play({ ann: [LONG, sell(4000, 10, "market")], zoe: [...BOOK, ...requote(700, 1300)] }).lots).toBe(0);
-});
-
-test("a market order opens a position in a wide spread", () => {
-  expect(play({ ann: [buy(4000, 10, "market")], zoe: [...BOOK, ...requote(700, 1300)] }).lots).toBe(10);
+test("a market order trades in a wide spread only within 5% of the price", () => {
+  const lotsIn = (bid: number, ask: number) =>
+    [[LONG, sell(4000, 10, "market")], [buy(4000, 10, "market")]].map(
+      (ann) => play({ ann, zoe: [...BOOK, ...requote(bid, ask)] }).lots,
+    );
+  expect(lotsIn(960, 1040)).toEqual([0, 10]);
+  expect(lotsIn(700, 1300)).toEqual([10, 0]);
+  // A hole on the other side is in nobody's way.
+  expect([lotsIn(990, 1300)[0], lotsIn(700, 1010)[1]]).toEqual([0, 10]);
 });
 
 test("a stop is not held up by its agent's new quotes", () => {
