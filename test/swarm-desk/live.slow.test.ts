@@ -69,11 +69,12 @@ test("its books are right after the restart, it keeps its code, and parity repea
   await market.move(ETH, 3_140);
   await eventually(async () => expect(qtyOf(await look(), "long")).toBeLessThan(1.64));
 
+  const fillsBefore = await fillsOfFollower();
   await command.crash();
   command.write("book.yaml", "members: half-saved");
   command.write("holder.ts", "export default");
   command.start();
-  await eventually(async () => expect(await fillsOfFollower()).toBeGreaterThan(0));
+  await eventually(async () => expect(await fillsOfFollower()).toBeGreaterThan(fillsBefore));
   await eventually(async () => {
     const status = await look();
     const { fills } = await market.records(ETH);

@@ -93,7 +93,10 @@ function positionLines(status: DeskStatus): string[] {
     ...waiting.map((each) => waitingText({ ...named(each), symbol: marketName(each, positions) })),
     ...strategies
       .filter(({ state }) => state === "shadow")
-      .map(({ name, profit }) => `${name} would have made ${amountText(profit, status)} ${status.asset} in shadow`),
+      .map(
+        ({ name, profit }) =>
+          `${name} would have made ${amountText(profit, status)} ${status.asset} in shadow, since this start or its last switch`,
+      ),
   ];
 }
 

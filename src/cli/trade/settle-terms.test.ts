@@ -19,6 +19,8 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { type AccountKind, keepTerms } from "../../live/desk/kept-terms.ts";
 import { settlePlan, type TermsFlags } from "./settle-terms.ts";
 import { scenarioLines } from "./terms-text.ts";
+import { tellChangedDefaults } from "./changed-defaults.ts";
+import { migrateFolder } from "../../live/desk/migrate-folder.ts";
 
 const CASH = { cash: { USDT: 500 } };
 const DEFAULTS = ["a dailyLossShareMax=10%", "a drawdownShareMax=25%"];
@@ -78,6 +80,7 @@ function openDesk() {
     bind(account);
     return {
       ...settled.spec,
+      upgraded: { scenario, spec: settled.spec, isOnPaper: account === "paper" },
       shares: settled.spec.strategies.map(({ budget }) => budget),
       guards: settled.spec.limits.map(({ of, limit, value }) => `${of} ${limit}=${value}`),
       warned: settled.warnings.join("\n"),
@@ -280,4 +283,21 @@ test("capitals and an allocation above the cash are warnings, and weights are ca
   expect(warned).toMatch(
     /capitals .* add up to 750 USDT.*\n.*divides 800 USDT.*\n.*only ceilings.*strategies\[\]\.budget/,
   );
+});
+
+test("only a desk of an earlier release hears of changed defaults, once, and of those that concern it", async () => {
+  const [fresh, earlier] = [openDesk(), openDesk()];
+  fresh.bind("live", false);
+  earlier.bind("live");
+  const isTold = [fresh, earlier, earlier].map(({ folder }) => migrateFolder(folder, () => undefined));
+  expect(isTold).toEqual([false, true, false]);
+
+  async function toldAt(exchange: string): Promise<string> {
+    const { upgraded } = await openDesk().start(CASH, { venues: [{ exchange }] });
+    const lines: string[] = [];
+    await tellChangedDefaults(upgraded, { label: "LIVE alpha", chats: [], log: (text) => lines.push(text) });
+    return lines.join("\n");
+  }
+  expect(await toldAt("binance-usdm")).toMatch(/within 5%.*--all-orders.*maintenance margin.*by hand.*token/s);
+  expect(await toldAt("binance")).not.toMatch(/margin|by hand|stale|unknown fate|candles/);
 });

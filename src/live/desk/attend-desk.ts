@@ -43,6 +43,8 @@ export interface AttendOptions {
   readonly signal: AbortSignal;
   /** What the status shows beyond the desk's own knowledge. */
   readonly about?: () => Pick<DeskStatus, "title" | "chatProblems">;
+  /** Counts an agent's fills over all starts, which the desk itself does not. */
+  readonly fillsOf?: ((agent: string) => number) | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -51,7 +53,10 @@ export interface AttendOptions {
  * on the socket in its folder.
  * @throws {UserError} when a venue will not have the desk any more
  */
-export async function attendDesk(desk: DeskProcess, { folder, signal, log, about }: AttendOptions): Promise<RunEnd> {
+export async function attendDesk(
+  desk: DeskProcess,
+  { folder, signal, log, about, fillsOf }: AttendOptions,
+): Promise<RunEnd> {
   const { standalone, life } = desk;
   const operate = (operation: Int32Array): void => desk.hand(standalone.actor, operation);
   const latch = new KillLatch(folder);
@@ -71,6 +76,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
     return {
       ...found,
       ...about?.(),
+      agents: found.agents.map((agent) => ({ ...agent, fills: fillsOf?.(agent.name) ?? agent.fills })),
       holdings: found.holdings.map((holding) => ({ ...holding, isPaper })),
       kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })),
     };

@@ -162,6 +162,11 @@ export class DeskResults implements DeskObserver {
     this.#thinning = this.#thinning.then(() => this.#thin());
   }
 
+  /** How many fills an agent has had, over all starts. */
+  fillsOf(agent: string): number {
+    return this.#fillCounts.get(agent) ?? 0;
+  }
+
   /** Settles when the equity curve is not being thinned. */
   get thinned(): Promise<void> {
     return this.#thinning;

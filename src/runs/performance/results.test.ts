@@ -45,6 +45,11 @@ test("a poor strategy fails the whole checklist", () => {
 
 test.each<[string, string, TrackRecord]>([
   ["critical", "No order was filled", dailyRecord([100, 100])],
+  [
+    "critical",
+    "the strategy's code has failed",
+    { ...dailyRecord([100, 100]), findings: [{ check: "failure", severity: "warning", sentence: "It threw." }] },
+  ],
   ["critical", "lost all its equity", dailyRecord([100, 0], FILLS)],
   ["critical", "made 90.00 before costs", dailyRecord([100, 90], FILLS)],
   ["warning", "50 closed trades for 3 parameters", { ...SOUND, parameters: { a: 1, b: 2, c: 3 } }],

@@ -17,6 +17,8 @@ export function checkProfit({ record, carry, maker }: Evidence): Outcome {
   if (isRuined(record)) return ["critical", "The account lost all its equity: trade smaller positions."];
   if (record.fills.length === 0 && record.findings?.some(({ check }) => check === "model") === true)
     return ["critical", "No order was filled, because the model never answered."];
+  if (record.fills.length === 0 && record.findings?.some(({ check }) => check === "failure") === true)
+    return ["critical", "No order was filled, and the strategy's code has failed: fix that error first."];
   if (record.fills.length === 0)
     return ["critical", "No order was filled: check the entry rule, the order size and any rejections."];
   const ofCash = record.startingCash * ((record.daily.cashGrowth?.at(-1) ?? 1) - 1);

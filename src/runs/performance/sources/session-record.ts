@@ -90,6 +90,11 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   const traded = new Set(fills.map((fill) => fill.instrument));
   const details = deskDetails([summary], summary.capital);
   const findings = [...details.findings];
+  const failed = summary.alerts.findLast(({ alert }) => alert === "agentFailed");
+  if (failed !== undefined) {
+    const sentence = `The code of ${failed.subject} has failed, so the results are not those of its rules: see the desk's log.`;
+    findings.push({ check: "failure", severity: "warning", sentence });
+  }
   for (const sentence of summary.fundingWarnings ?? [])
     findings.push({ check: "funding", severity: "warning", sentence });
   if (unpriced.size > 0) {
