@@ -4,6 +4,7 @@ import { join } from "node:path";
 
 import { describe, expect, onTestFinished, test } from "vitest";
 
+import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { Side } from "../../model/side.ts";
 import type { FillRow } from "../../runs/summary/session-results.ts";
 import type { UnattendedOptions } from "../../testing/desk/unattended-desk.ts";
@@ -68,6 +69,30 @@ test("a fee that nobody could price is a doubt in the result", async () => {
   };
   rig.submit(BUY).submit(BUY).run(3);
   expect((await report()).text.replaceAll(/\s+/g, " ")).toContain("Fees of 0.004 BNB are missing");
+});
+
+test("a trade goes on through a split, whose odd shares are paid out", async () => {
+  const { rig, report } = session({ kind: "spot", stops: "none" });
+  rig.account.feeRate = 0;
+  rig
+    .changeRules({ maySplit: true })
+    .submit({ ...BUY, qtyLots: 1_005 })
+    .run(3);
+  rig.account.baseUnits = (rig.account.baseUnits / 1_005) * 100;
+  rig
+    .move(3_000_000)
+    .run(5)
+    .hand(deskOperation(DeskAction.acceptAccounts, { scope: 0 }))
+    .run(5);
+  rig
+    .move(3_030_000)
+    .submit({ ...BUY, side: "sell", qtyLots: 100 })
+    .run(3);
+  const { trades, text } = await report();
+  expect(trades.map(({ profit, drawdown }) => [Number(profit), Number(drawdown)])).toEqual([
+    [expect.closeTo(3, 1), expect.closeTo(0, 3)],
+  ]);
+  expect(text).toMatch(/Net return .* \+1\.00% +\+?2\.99 USDT/);
 });
 
 test("a liquidation is named in the agents' trades, which share its fee and charge", async () => {

@@ -124,6 +124,16 @@ export class RoundTrips {
     position.enteredQty *= ratio;
   }
 
+  /** The same for a desk, which books a split as shares that come or go at a price of 0. @returns its ratio */
+  splitBy({ agent, instrument, venue, side, qty }: TrackFill): number {
+    const position = this.of({ agent, instrument: venue === undefined ? instrument : `${instrument} ${venue}` });
+    if (position === undefined) return 1;
+    const ratio = 1 + (side === position.first.side ? qty : -qty) / position.heldQty;
+    position.heldQty *= ratio;
+    position.enteredQty *= ratio;
+    return ratio;
+  }
+
   dividend(owner: Pick<TrackFill, "agent" | "instrument">, amount: number): void {
     const position = this.of(owner);
     if (position !== undefined) position.dividends += amount;

@@ -51,10 +51,17 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   let booked = 0;
   const members = new MemberCurves();
   const exitPriceOf = (entry: TrackFill): number | undefined => quotedExit(quotes, entry);
+  /** By the time of each split: its ratio, which keeps the benchmark's price from jumping. */
+  const splits = new Map<number, number>();
+  const split = (fill: TrackFill): void => {
+    const ratio = recorder?.openTrades.splitBy(fill) ?? 1;
+    if (fill.instrument === instrument) splits.set(fill.timeMs, ratio);
+  };
   const bookFillsUntil = (untilMs: number): void => {
     for (; booked < fills.length && fills[booked].timeMs <= untilMs; booked++) {
       const fill = fills[booked];
       if (fill.cause === undefined) recorder?.fill(fill);
+      else if (fill.cause === "split") split(fill);
       else recorder?.transfer(fill);
     }
   };
@@ -74,7 +81,8 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     bookFillsUntil(timeMs);
     recorder.openTrades.mark(exitPriceOf);
     const [bid = 0, ask = 0] = quotes?.[instrument] ?? [];
-    recorder.mark(timeMs, startingCash + profit, bid > 0 && ask > 0 ? (bid + ask) / 2 : NaN);
+    const splitFactor = [...splits.values()].reduce((product, ratio) => product * ratio, 1);
+    recorder.mark(timeMs, startingCash + profit, bid > 0 && ask > 0 ? (splitFactor * (bid + ask)) / 2 : NaN);
     members.mark(
       timeMs,
       (row.members ?? []).map(([name, equity, made]) => ({
