@@ -44,8 +44,10 @@ test("a strategy that asks again at each bar does not double its position, and e
 
 test("an entry that turns up after minutes and a restart is its strategy's, with its stop", () => {
   const rig = atBroker();
+  rig.call((agent, eth) => agent.buy(eth, { qty: 0.1, price: 2_880 }));
   const arrive = holdUpNextOrder(rig);
-  rig.call(BUY).run(200).restart();
+  // The desk forgets its other orders some minutes after their end.
+  rig.call(BUY).run(15).cancelLimits().run(200).restart();
   arrive();
   rig.run(5);
   expect([rig.held(), rig.alerts.includes("orderCameLate")]).toEqual([10_000, true]);
