@@ -8,7 +8,7 @@ import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
-import { deskWithTerms } from "../trade/desk-terms.ts";
+import { withTerms } from "../trade/desk-terms.ts";
 import { ChatCommands } from "./chat-commands.ts";
 import { checkListeners } from "./chat-listener.ts";
 import { CommandJournal } from "./command-journal.ts";
@@ -104,7 +104,7 @@ test("a flatten's question also names what no strategy owns", async () => {
   holding(own);
   expect(await say("/flatten")).toMatch(/dip holds 0.5 ETHUSDT.* before fees$/);
   holding(own, { ...own, agent: "house", qty: "-0.2" });
-  expect(await say("/flatten", { atMs: 2_000 })).toMatch(/dip holds 0.5[^]*closed too.*\n-0.2 ETHUSDT at LOCAL$/);
+  expect(await say("/flatten", { atMs: 2_000 })).toMatch(/dip holds 0.5[^]*stay as they are.*\n-0.2 ETHUSDT at LOCAL$/);
 });
 
 test("a group is given each command with the bot's name, and a private chat without", async () => {
@@ -139,7 +139,9 @@ test("in a group whose new id the greeting brings, the owner is heard, and nobod
 });
 
 test("two desks of a scenario cannot both take commands", () => {
-  const { desks } = readScenarioFile(join(import.meta.dirname, "../../../examples/bus/two-desks.yaml"));
-  const listening = desks.map((desk) => deskWithTerms(desk, { notify: ["telegram"], telegramUser: 42 }));
-  expect(() => checkListeners(listening)).toThrow("would take commands from one Telegram bot");
+  const scenario = readScenarioFile(join(import.meta.dirname, "../../../examples/bus/two-desks.yaml"));
+  const terms = Object.fromEntries(
+    scenario.desks.map(({ name }) => [name, { notify: ["telegram" as const], telegramUser: 42 }]),
+  );
+  expect(() => checkListeners(withTerms(scenario, terms).desks)).toThrow("would take commands from one Telegram bot");
 });

@@ -90,7 +90,7 @@ test("every problem is reported at once, and nothing is changed", () => {
 test("every reason belongs to one check, but for those that speak before the checks", () => {
   const ofChecks = RISK_CHECKS.map(({ reason }) => reason).toSorted();
   const known = DENIED_REASONS.map(({ name }) => name).filter(
-    (name) => !["tooManyWorking", "strategyDisabled", "inReserve"].includes(name),
+    (name) => !["tooManyWorking", "strategyDisabled", "inReserve", "unknownFate"].includes(name),
   );
   expect(ofChecks).toEqual(known.toSorted());
 });
