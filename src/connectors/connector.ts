@@ -371,6 +371,8 @@ export interface ExchangeFee {
   /** Positive if charged. */
   readonly fee: string;
   readonly feeAsset: string;
+  /** Set by the desk, if it is a share of a `LiquidationCharge`: that charge's time. */
+  readonly chargedMs?: number;
 }
 
 export interface ExchangeFill extends ExchangeFee {

@@ -107,6 +107,8 @@ test.each([
   expect((await connector.describe()).forbidden).toEqual([]);
   venue.answers.set(route, offering("ANOTHER"));
   expect((await connector.describe()).forbidden).toEqual([expect.stringContaining(`${id} is not among`)]);
+  venue.answers.set(route, { code: "0", data: [], retCode: 0, result: { list: [] } });
+  expect((await connector.describe()).forbidden).toEqual([]);
 });
 
 test.each(["okx-perp", "bybit-perp"] as const)(

@@ -1,6 +1,7 @@
 // What the exchange closes by itself is named, and its whole cost is that of the agents whose lots it took.
 import { describe, expect, test } from "vitest";
 import { HOUSE } from "../../src/desk/model/roster.ts";
+import { rememberPortfolio } from "../../src/desk/portfolio/portfolio-memory.ts";
 import { Side } from "../../src/model/side.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 
@@ -43,6 +44,32 @@ describe.each(["buy", "sell"] as const)("after entries that %s", (side) => {
     expect(alertTexts(rig)).toEqual([]);
   });
 
+  test.each([
+    { what: "a late stamp", afterSeconds: 40, closes: true, expected: [0, -11.2, -5.6] },
+    { what: "no fill", afterSeconds: 10, closes: false, expected: [0, -10.6, -5.3] },
+    { what: "its fill's stamp", afterSeconds: 0, closes: true, expected: [0, -11.2, -5.6] },
+  ])("those who held the position pay a charge with $what that is listed late, once", (row) => {
+    const rig = open().submit(entry(2_000)).submit(entry(1_000), 2).run(6);
+    if (row.closes) rig.account.closeByExchange("liquidation");
+    const atNs = rig.run(row.afterSeconds).nowNs;
+    rig.run(8).account.quoteUnits -= CHARGE.chargeUnits;
+    rig.charges.push({ market: 0, kind: "liquidation", units: BigInt(CHARGE.chargeUnits), atNs });
+    expect(profits(rig.run(15))).toEqual(row.expected);
+    expect(rig.standbyHash()).toBe(rig.desk.memory.hash());
+    expect(profits(rig.crash().start().run(15))).toEqual(row.expected);
+    expect(rig.alerts).toEqual([]);
+  });
+
+  test("a charge that a fill's fee has taken is not booked again, and a checkpoint keeps that", () => {
+    const rig = open().submit(entry(1_000)).run(1);
+    const charge = { market: 0, kind: "liquidation", units: BigInt(CHARGE.chargeUnits), atNs: rig.nowNs } as const;
+    rig.account.closeByExchange("liquidation", CHARGE);
+    rig.charges.push(charge);
+    expect(profits(rig.run(15))).toEqual([0, -15.6, 0]);
+    expect(profits(rig.crash().start().run(15))).toEqual([0, -15.6, 0]);
+    expect([...rememberPortfolio(rig.desk.path.portfolio)]).toContainEqual({ kind: "accountCharged", charge });
+  });
+
   test("the share of the owner's lots stays with the house", () => {
     const rig = open().submit(entry(1_000)).byHand(Side[side], 2_000).run(1);
     rig.account.closeByExchange("liquidation", CHARGE);
@@ -81,4 +108,13 @@ describe.each(["buy", "sell"] as const)("after entries that %s", (side) => {
     rig.run(15).submit(entry(500), 2).run(1);
     expect([rig.held(1), Math.abs(rig.held(2))]).toEqual([0, 500]);
   });
+});
+
+test("a desk whose journal has no list of charges begins one at its next snapshot, and a restart keeps that time", () => {
+  const rig = open().run(60);
+  const upgradedNs = rig.nowNs;
+  delete rig.desk.path.accounts.seen[0].chargesSinceNs;
+  const { chargesSinceNs } = rig.run(15).desk.path.accounts.seen[0];
+  expect(chargesSinceNs).toBeGreaterThanOrEqual(upgradedNs);
+  expect(rig.crash().start().run(15).desk.path.accounts.seen[0]).toMatchObject({ chargesSinceNs });
 });

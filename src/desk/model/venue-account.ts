@@ -19,9 +19,10 @@ export interface AccountCharge {
   readonly market: number;
   /**
    * `funding` is for holding a position, and `fee` for anything else, such as too many messages. `gas` is a fee that was
-   * paid in an asset which the desk does not list, so no balance shows it.
+   * paid in an asset which the desk does not list, so no balance shows it. `liquidation` is no running total: it is all that
+   * the ledger has charged for liquidations at `atNs`, including what fills have as a fee.
    */
-  readonly kind: "funding" | "fee" | "gas";
+  readonly kind: "funding" | "fee" | "gas" | "liquidation";
   /** In the quote asset's smallest unit. */
   readonly units: bigint;
   /** When the last of it was charged. */

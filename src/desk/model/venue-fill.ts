@@ -11,6 +11,8 @@ export interface VenueFee {
   readonly isFeePaidElsewhere?: true;
   /** Set if nobody could price that asset, so that the fee counts as nothing. */
   readonly unpriced?: { readonly asset: string; readonly amount: string };
+  /** Set if it is a share of a liquidation's charge: the time under which the exchange's ledger lists that charge. */
+  readonly chargedNs?: Nanos;
 }
 
 /** Why an exchange has closed a position by itself. The last two are deliveries. */

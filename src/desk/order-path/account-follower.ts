@@ -236,7 +236,10 @@ export class AccountFollower {
         account,
       );
     const found = this.#seen.isOpen ? all.filter((each) => !isRounding(each)) : [];
-    if (!this.#seen.isOpen) host.write({ kind: "accountOpened", venue: this.#venue });
+    if (!this.#seen.isOpen || this.#seen.chargesSinceNs === undefined) {
+      this.#seen.chargesSinceNs = account.asOfNs;
+      host.write({ kind: "accountOpened", venue: this.#venue, chargesSinceNs: account.asOfNs });
+    }
     this.#seen.isOpen = true;
     const isKnown = (one: Difference): boolean => this.#suspected.some((other) => subjectOf(one) === subjectOf(other));
     if (found.length === 0 || !found.every(isKnown)) this.#suspectedNs = account.asOfNs;

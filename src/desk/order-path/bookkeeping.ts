@@ -109,7 +109,7 @@ export class Bookkeeping {
     return true;
   }
 
-  /** Books a venue's non-trade charge to the sub-accounts that held the position then. @returns their shares, if it is funding */
+  /** Books a venue's non-trade charge to the sub-accounts that held the position then. @returns their shares, unless it is the house's */
   charge({ charge, heldLots, heldNs, quoteWorth }: ChargeEntry): readonly FundingShare[] {
     const { portfolio } = this.#options;
     const receivedUnits = portfolio.charge(charge, heldLots);
@@ -119,7 +119,7 @@ export class Bookkeeping {
     const { venue, listed } = portfolio.listing.markets[charge.market];
     this.#reportFundsOf(venue, listed.quoteAsset);
     if (heldNs === undefined) return [];
-    this.history.holdings[charge.market].lastPayment = { atNs: charge.atNs, heldNs };
+    if (charge.kind === "funding") this.history.holdings[charge.market].lastPayment = { atNs: charge.atNs, heldNs };
     return this.#noteFunding({ market: charge.market, atNs: heldNs, party: "venue" }, receivedUnits, quoteWorth);
   }
 

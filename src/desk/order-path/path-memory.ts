@@ -34,6 +34,8 @@ export interface SeenAccount {
   takenOverNs?: Nanos;
   /** When an earlier epoch wrote its last entry. */
   resumedNs?: Nanos;
+  /** Earlier charges for liquidations are in the opening balances, or were booked by a release that kept no list of them. */
+  chargesSinceNs?: Nanos;
 }
 
 /**
@@ -79,6 +81,7 @@ export class PathMemory implements DurableStage {
         books.takeBalance(entry.venue, entry.asset, entry.units);
         break;
       case "accountOpened":
+        if (entry.chargesSinceNs !== undefined) accounts[entry.venue].chargesSinceNs = entry.chargesSinceNs;
         accounts[entry.venue].isOpen = true;
         break;
       case "accountTakenOver":
@@ -138,9 +141,9 @@ export class PathMemory implements DurableStage {
 
   *remembered(): IterableIterator<DeskEntry> {
     const { risk, portfolio, execution, books, accounts } = this.#options;
-    for (const [venue, { isOpen, settledNs, takenOverNs }] of accounts.entries()) {
+    for (const [venue, { isOpen, settledNs, takenOverNs, chargesSinceNs }] of accounts.entries()) {
       if (takenOverNs !== undefined) yield { kind: "accountTakenOver", venue, asOfNs: takenOverNs };
-      if (isOpen) yield { kind: "accountOpened", venue };
+      if (isOpen) yield { kind: "accountOpened", venue, ...(chargesSinceNs !== undefined && { chargesSinceNs }) };
       if (settledNs > -Infinity) yield { kind: "accountSettled", venue, asOfNs: settledNs };
     }
     // Fills that no account has shown since then are among what the portfolio remembers.

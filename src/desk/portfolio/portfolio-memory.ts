@@ -45,6 +45,8 @@ export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<Portf
       // The money itself is in payments and balances.
       if (charge.units !== 0n || charge.atNs !== 0) yield { kind: "accountCharged", charge, heldLots: undefined };
     }
+    for (const [atNs, units] of portfolio.liquidationCharges[market])
+      yield { kind: "accountCharged", charge: { market, kind: "liquidation", units, atNs }, heldLots: undefined };
   }
   for (const fills of portfolio.provisional)
     for (const kept of fills.values()) yield { kind: "provisionalKept", ...kept };

@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import type { Lots, Ticks } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
 import type { ExpectedOrder, FeeInKind, FundingOffset, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
@@ -42,7 +42,9 @@ export class Portfolio {
   /** By market: booked fills that the venue may still revert, by `fillKey`. */
   readonly provisional: readonly Map<string, ProvisionalFill>[];
   /** By market: cumulative non-trade charges. */
-  readonly charged: readonly Record<AccountCharge["kind"], bigint>[];
+  readonly charged: readonly Record<Exclude<AccountCharge["kind"], "liquidation">, bigint>[];
+  /** By market, then by the ledger's time: how much of a liquidation's charge is booked, as fees of fills or apart. */
+  readonly liquidationCharges: readonly Map<Nanos, bigint>[];
   /** By market: the time of the last funding in `charged`, from which a restart goes on. */
   readonly fundedNs: number[];
   /** By market: the `recentUnits` of that funding. */
@@ -60,6 +62,7 @@ export class Portfolio {
     this.positions = listed.map((each) => new Position(each));
     this.provisional = listed.map(() => new Map());
     this.charged = listed.map(() => ({ funding: 0n, fee: 0n, gas: 0n }));
+    this.liquidationCharges = listed.map(() => new Map());
     this.fundedNs = listed.map(() => 0);
     this.recentFunding = listed.map(() => undefined);
     this.balances = listing.venues.map(() => new Balances());
@@ -110,6 +113,7 @@ export class Portfolio {
     if (reason !== undefined && this.quarantine.isFull) return { kind: "refused" };
     const known = found ?? orders.of(fill.clientOrderId);
     (known.fillIds ??= new Set()).add(fill.fillId);
+    if (fill.byExchange === "liquidation") this.#countCharges(fill);
     if (reason === undefined) {
       const subAccount = known.expected?.subAccount ?? HOUSE;
       if (fill.isOutside === true) known.outsideNs = Math.max(known.outsideNs ?? 0, fill.venueTimeNs);
@@ -132,18 +136,23 @@ export class Portfolio {
     return fill;
   }
 
+  /** The part of a venue's charge that is not booked yet. */
+  unbookedOf({ market, kind, units, atNs }: AccountCharge): bigint {
+    if (kind === "liquidation") return units - (this.liquidationCharges[market].get(atNs) ?? 0n);
+    return units - this.charged[market][kind];
+  }
+
   /**
-   * Books a venue's charges since its last report: funding for the sub-accounts that held the position then, in
-   * proportion, and other charges for the house.
+   * Books a venue's charges since its last report: funding and those for a liquidation for the sub-accounts that held the
+   * position then, in proportion, and other charges for the house.
    * @param heldLots what each sub-account held; undefined where the balances already include it
    * @returns the funding that each sub-account has received
    */
-  charge(
-    { market, kind, units, atNs, isContinued, recentUnits }: AccountCharge,
-    heldLots: readonly Lots[] | undefined,
-  ): readonly bigint[] {
-    const more = units - this.charged[market][kind];
-    this.charged[market][kind] = units;
+  charge(charge: AccountCharge, heldLots: readonly Lots[] | undefined): readonly bigint[] {
+    const { market, kind, units, atNs, isContinued, recentUnits } = charge;
+    const more = this.unbookedOf(charge);
+    if (kind === "liquidation") this.liquidationCharges[market].set(atNs, units);
+    else this.charged[market][kind] = units;
     if (isContinued) {
       this.fundedNs[market] = atNs;
       this.recentFunding[market] = recentUnits;
@@ -152,7 +161,7 @@ export class Portfolio {
     const { venue, listed } = this.listing.markets[market];
     if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);
     else this.balances[venue].add(listed.quoteAsset, -more);
-    if (kind !== "funding") {
+    if (kind === "fee" || kind === "gas") {
       this.subAccounts[HOUSE].payFee(venue, listed.quoteAsset, more);
       return [];
     }
@@ -229,6 +238,12 @@ export class Portfolio {
     this.unconfirmed[this.listing.markets[market].venue].delete(key);
     this.#post(reversalOf(booked.fill), booked.subAccount);
     return booked;
+  }
+
+  #countCharges({ market, otherFees = [] }: VenueFill): void {
+    const booked = this.liquidationCharges[market];
+    for (const { chargedNs, feeUnits } of otherFees)
+      if (chargedNs !== undefined) booked.set(chargedNs, (booked.get(chargedNs) ?? 0n) + BigInt(feeUnits));
   }
 
   #receiveFunding(market: number, receivedUnits: readonly bigint[]): void {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { laterNs } from "../../core/instants.ts";
 import type { Nanos } from "../../core/units.ts";
-import { NS_PER_MINUTE } from "../../core/units.ts";
+import { NS_PER_HOUR, NS_PER_MINUTE } from "../../core/units.ts";
 import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { fillKey } from "../../desk/portfolio/portfolio.ts";
@@ -32,6 +32,10 @@ const LATE_MS = 2_000;
 const CLOCK_ERROR_MS = 50;
 /** A transfer is listed by when it was ordered, and a busy account may show it only later. */
 const MOVEMENTS_LAG_NS = 5 * NS_PER_MINUTE;
+/** By then a liquidation's charge is listed. */
+const CHARGES_LAG_NS = NS_PER_HOUR;
+/** How often those charges are read while the books agree. One may have passed for a withdrawal before it was listed. */
+const CHARGES_EVERY_NS = 5 * NS_PER_MINUTE;
 const ORDERS_NAMED = 10;
 /** As many fills as fit into a message with room to spare. */
 const FILLS_MAX = 2_000;
@@ -64,6 +68,8 @@ export class AccountSnapshots {
   /** Trades by hand before this time are in the opening balances, even if their list came too late to show them. */
   #openedNs: Nanos = -Infinity;
   #lastHoldings: ExchangeHoldings | undefined;
+  /** When the desk was last told of the charges for liquidations. At first, when it last agreed with its account. */
+  #chargesToldNs: Nanos | undefined;
   #wantedNs = Infinity;
   #isReading = false;
   #failures = 0;
@@ -132,6 +138,8 @@ export class AccountSnapshots {
       isInDoubt || !isDeepStrictEqual(before.holdings, this.#lastHoldings) ? funding.read() : undefined,
     ]);
     if (isFirst) this.#nameOthers(open);
+    // They come after the ledger, so that none of them is among its movements.
+    const liquidations = await this.#readLiquidations({ asOfNs, isInDoubt });
     const movements = ledger && this.#movementsOf(ledger);
     this.#lastHoldings = before.holdings;
     const after = await this.#look();
@@ -160,13 +168,14 @@ export class AccountSnapshots {
       ),
       fillsSinceNs: Math.max(sinceNs, ...apart.slice(-1).map(({ venueTimeNs }) => laterNs(venueTimeNs))),
       fills,
-      charges: [...funding.unbooked, ...charges, ...this.#feesOf(after.holdings, asOfNs)],
+      charges: [...funding.unbooked, ...charges, ...(liquidations ?? []), ...this.#feesOf(after.holdings, asOfNs)],
       ...(rates && { rates }),
       ...(isChain && { isPublic: true }),
       ...(movements && held && { movements }),
       ...(held ?? { positions: [], balances: undefined }),
     };
     tell({ kind: "account", account });
+    if (liquidations !== undefined) this.#chargesToldNs = asOfNs;
     return held !== undefined;
   }
 
@@ -257,6 +266,21 @@ export class AccountSnapshots {
     );
   }
 
+  /** Undefined if they are not due, or cannot be read. */
+  async #readLiquidations(read: { asOfNs: Nanos; isInDoubt: boolean }): Promise<AccountCharge[] | undefined> {
+    const { terms, books, report } = this.#parts;
+    const { chargesSinceNs, settledNs } = books.account();
+    if (chargesSinceNs === undefined) return undefined;
+    const toldNs = (this.#chargesToldNs ??= Math.max(settledNs, chargesSinceNs));
+    if (!read.isInDoubt && read.asOfNs - toldNs < CHARGES_EVERY_NS) return undefined;
+    try {
+      return await this.#fills.charges.list(terms.msOf(Math.max(chargesSinceNs, toldNs - CHARGES_LAG_NS)));
+    } catch (error) {
+      report("the charges for liquidations cannot be read", error);
+      return undefined;
+    }
+  }
+
   async #readLedger(sinceNs: Nanos): Promise<readonly BalanceMovement[] | undefined> {
     const { connector, terms, report } = this.#parts;
     try {
@@ -267,12 +291,12 @@ export class AccountSnapshots {
     }
   }
 
-  /** Call it after the fills are listed: a liquidation's charge is a fee of theirs, and no movement. */
+  /** Call it after the fills are listed: a liquidation's charge is no movement. */
   #movementsOf(ledger: readonly BalanceMovement[]): VenueAccount["movements"] {
     const { terms } = this.#parts;
     const { assets } = terms.options.listing;
     return ledger
-      .filter((row) => !this.#fills.charges.isInFills(row))
+      .filter((row) => !this.#fills.charges.isCharge(row))
       .toSorted((a, b) => a.timeMs - b.timeMs)
       .flatMap(({ asset: code, amount, timeMs }) => {
         const asset = assets.indexOf(code);

@@ -247,13 +247,14 @@ export class ExchangeTerms {
       .filter((pair) => !this.feePrices.has(pair));
   }
 
-  #feeOf(fill: ExchangeFill, { fee, feeAsset: code }: ExchangeFee = fill): VenueFee {
+  #feeOf(fill: ExchangeFill, { fee, feeAsset: code, chargedMs }: ExchangeFee = fill): VenueFee {
     const { assets } = this.options.listing;
     const { baseAsset, quoteAsset, instrument } = this.#marketOf(fill).listed;
     const feeAsset = Number(fee) === 0 ? quoteAsset : assets.indexOf(code);
     const unitsOf = (asset: number, price = "1"): number =>
       Number(nearestUnits(assets.assets[asset].decimals, fee, price));
-    if (feeAsset === quoteAsset) return { feeAsset, feeUnits: unitsOf(feeAsset) };
+    const ofCharge = chargedMs !== undefined && { chargedNs: this.nsOf(chargedMs) };
+    if (feeAsset === quoteAsset) return { feeAsset, feeUnits: unitsOf(feeAsset), ...ofCharge };
     const price = feeAsset === baseAsset ? fill.price : this.feePrices.get(`${code}/${instrument.quote}`);
     const feeQuoteUnits = unitsOf(quoteAsset, price ?? "0");
     if (feeAsset >= 0) return { feeAsset, feeUnits: unitsOf(feeAsset), feeQuoteUnits };

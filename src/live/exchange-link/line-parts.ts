@@ -4,6 +4,7 @@ import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { NumberedOrder } from "../../desk/order-path/account-sync.ts";
 import type { SoughtOrder } from "../../desk/order-path/lost-orders.ts";
+import type { SeenAccount } from "../../desk/order-path/path-memory.ts";
 import type { Span } from "../../desk/portfolio/past-holdings.ts";
 import { isImmediate } from "../../model/order-flags.ts";
 import type { Connector } from "../../connectors/connector.ts";
@@ -41,8 +42,7 @@ export interface DeskBooks {
   funding(market: number): { readonly units: bigint; readonly atNs: Nanos; readonly recentUnits?: bigint | undefined };
   /** See `PastHoldings.unpaidOnBothSides`. */
   unpaidOnBothSides(market: number): Span | undefined;
-  /** Whether the desk has its opening balances, and the time of the last snapshot that agreed with its books. */
-  account(): { readonly isOpen: boolean; readonly settledNs: Nanos };
+  account(): Readonly<Pick<SeenAccount, "isOpen" | "settledNs" | "chargesSinceNs">>;
   /** See `AccountFollower.awaitsAccount`. */
   awaitsAccount(): boolean;
   /** Earlier fills are all booked, and their orders may be forgotten. */

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { Connector, ExchangeFill, LiquidationCharge } from "../../connectors/connector.ts";
 import { FILL, lineWith } from "../../testing/desk/scripted-line.ts";
+import type { DeskBooks } from "./line-parts.ts";
 
 const CHARGE: LiquidationCharge = { symbol: "BTCUSDT", asset: "USDT", amount: "-10", timeMs: FILL.timeMs + 3 };
 
@@ -71,4 +73,43 @@ test("a snapshot has the charge in its fills, and not among its movements", asyn
   await snapshots.request(0);
   const fill = { byExchange: "liquidation", otherFees: [{ feeUnits: 5e6 }] };
   expect(told.at(-1)).toMatchObject({ account: { fills: [fill, fill], movements: [{ units: -20_000_000n }] } });
+});
+
+test("a fill's fee names its charge as a snapshot does, and takes none that a snapshot had first", async () => {
+  const late = { ...CHARGE, timeMs: CHARGE.timeMs + 60_000 };
+  const { fills, terms } = lineOf({ liquidationCharges: () => Promise.resolve([CHARGE, late, late]) });
+  const waiting = fills.fillOf(liquidation("a", "0.01"));
+  await Promise.resolve();
+  const apart = { market: 0, kind: "liquidation", units: 20_000_000n, atNs: terms.nsOf(late.timeMs) };
+  expect(await fills.charges.list(0)).toEqual([apart]);
+  const chargedNs = terms.nsOf(CHARGE.timeMs);
+  expect((await waiting).otherFees).toMatchObject([{ feeUnits: 10e6, chargedNs }]);
+  expect(await fills.charges.list(0)).toEqual([{ ...apart, units: 10_000_000n, atNs: chargedNs }, apart]);
+  expect(await fills.fillOf(liquidation("b", "0.01", late.timeMs))).not.toHaveProperty("otherFees");
+});
+
+test("while the books agree, charges are listed every few minutes, but none from before the desk kept a list", async () => {
+  const late = { ...CHARGE, amount: "-7", timeMs: CHARGE.timeMs + 1_000 };
+  const account: ReturnType<DeskBooks["account"]> = { isOpen: true, settledNs: 0 };
+  let nowNs = 0;
+  const { snapshots, told, terms } = lineWith(
+    {
+      nowMs: () => FILL.timeMs,
+      filters: () => Promise.resolve([]),
+      openOrders: () => Promise.resolve([]),
+      holdings: () => Promise.resolve({ balances: [], positions: [] }),
+      fills: () => Promise.resolve([]),
+      liquidationCharges: () => Promise.resolve([CHARGE, late]),
+    },
+    { books: { account: () => account }, pause: () => Promise.resolve(false), nowNs: () => nowNs },
+  );
+  const unitsAt = async (minute: number): Promise<unknown> => {
+    Object.assign(account, { settledNs: nowNs });
+    nowNs = minute * NS_PER_MINUTE;
+    await snapshots.request(0);
+    return told.findLast((message) => message.kind === "account")?.account.charges?.map(({ units }) => units);
+  };
+  expect(await unitsAt(10)).toEqual([]);
+  Object.assign(account, { chargesSinceNs: terms.nsOf(CHARGE.timeMs + 1) });
+  expect([await unitsAt(11), await unitsAt(15), await unitsAt(16)]).toEqual([[], [7_000_000n], []]);
 });

@@ -1,6 +1,8 @@
 import type { BalanceMovement, ExchangeFee, ExchangeFill, LiquidationCharge } from "../../connectors/connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { MINUTE_MS } from "../../core/bar-interval.ts";
 import { unitsText } from "../../core/units-text.ts";
+import type { AccountCharge } from "../../desk/model/venue-account.ts";
 import { shareOut } from "../../desk/portfolio/share-out.ts";
 import type { AccountParts } from "./line-parts.ts";
 
@@ -13,13 +15,14 @@ const TOGETHER_MS = 1_000;
 
 /**
  * Makes the charge for a liquidation a fee of its fills. The exchange shows it only in its ledger, so those fills wait
- * until it is there. As a fee it is booked exactly when its fill is: once, also across a restart.
+ * until it is there. Snapshots list the ledger's charges too, and the desk books what no fill of its own has taken. Both
+ * name a charge by its market and time, under which the journal keeps the booked sum, so it counts once across a restart.
  */
 export class LiquidationCharges {
   readonly #parts: AccountParts;
   /** By fill: its shares of charges, once they are settled. */
   readonly #shares = new Map<string, readonly ExchangeFee[]>();
-  /** The ledger's rows that have gone into `#shares`. */
+  /** The ledger's rows that have gone into `#shares` or into a snapshot. No further fill takes them. */
   readonly #shared: LiquidationCharge[] = [];
   /** By fill. */
   readonly #waiting = new Map<string, ExchangeFill>();
@@ -43,9 +46,32 @@ export class LiquidationCharges {
     });
   }
 
-  /** Whether a row of the ledger has become a fee of fills. */
-  isInFills(row: BalanceMovement): boolean {
+  /** All charges since a time, summed by market and time. Those that a waiting fill may still take are left out. */
+  async list(sinceMs: number): Promise<AccountCharge[]> {
+    const { connector, terms } = this.#parts;
+    // A connector may sum a charge from several rows, and get it wrong where the list begins among them.
+    const rows = (await connector.liquidationCharges?.(Math.max(0, Math.floor(sinceMs) - MINUTE_MS))) ?? [];
+    const charges = new Map<string, AccountCharge>();
+    for (const row of rows) {
+      const market = terms.markets.get(row.symbol);
+      if (market === undefined || row.timeMs < sinceMs || row.asset !== market.listed.instrument.quote) continue;
+      if ([...this.#waiting.values()].some((fill) => isNear(row, fill))) continue;
+      if (!this.#isShared(row)) this.#shared.push(row);
+      const { decimals } = terms.options.listing.assets.assets[market.listed.quoteAsset];
+      const key = `${row.symbol} ${row.timeMs}`;
+      const units = (charges.get(key)?.units ?? 0n) - nearestUnits(decimals, row.amount);
+      charges.set(key, { market: market.number, kind: "liquidation", units, atNs: terms.nsOf(row.timeMs) });
+    }
+    return [...charges.values()];
+  }
+
+  /** Whether the desk hears of a row of the ledger as a liquidation's charge. */
+  isCharge(row: BalanceMovement): boolean {
     return this.#shared.some((charge) => isSameRow(charge, row));
+  }
+
+  #isShared(row: LiquidationCharge): boolean {
+    return this.#shared.some((old) => old.symbol === row.symbol && isSameRow(old, row));
   }
 
   async #settleWaiting(): Promise<void> {
@@ -55,7 +81,7 @@ export class LiquidationCharges {
       if (!(await pause(pauseMs))) throw new Error("the line has ended");
       const firstMs = Math.min(...Array.from(this.#waiting.values(), ({ timeMs }) => timeMs));
       const rows = (await connector.liquidationCharges?.(firstMs - NEAR_MS)) ?? [];
-      charges = rows.filter((row) => !this.#shared.some((old) => old.symbol === row.symbol && isSameRow(old, row)));
+      charges = rows.filter((row) => !this.#isShared(row));
       const mayStillBeCharged = (fill: ExchangeFill): boolean =>
         connector.nowMs() - fill.timeMs < NEAR_MS && !charges.some((charge) => isNear(charge, fill));
       if (![...this.#waiting.values()].some(mayStillBeCharged)) break;
@@ -75,7 +101,9 @@ export class LiquidationCharges {
       const weights = payers.map(({ qty }) => nearestUnits(FINEST_DECIMALS, qty));
       const parts = shareOut(-nearestUnits(decimals, charge.amount), weights);
       for (const [place, payer] of payers.entries())
-        shares.get(payer)?.push({ fee: unitsText(parts[place], decimals), feeAsset: charge.asset });
+        shares
+          .get(payer)
+          ?.push({ fee: unitsText(parts[place], decimals), feeAsset: charge.asset, chargedMs: charge.timeMs });
       this.#shared.push(charge);
     }
     for (const [fill, fees] of shares) this.#shares.set(keyOf(fill), fees);

@@ -214,7 +214,8 @@ export class ModelAccount {
     const fillId = String(this.fills.length + 1);
     const clientOrderId = `~${byExchange}:${fillId}`;
     const trade = { market: this.rules.market, fillId, clientOrderId, side, priceTicks, qtyLots, byExchange };
-    const fees = { feeAsset, feeUnits, otherFees: [{ feeAsset, feeUnits: chargeUnits }] };
+    const charge = { feeAsset, feeUnits: chargeUnits, ...(chargeUnits !== 0 && { chargedNs: this.#host.nowNs() }) };
+    const fees = { feeAsset, feeUnits, otherFees: [charge] };
     const fill: VenueFill = { ...trade, ...fees, liquidity: "taker", venueTimeNs: this.#host.nowNs() };
     this.fills.push(fill);
     this.#host.report({ kind: "filled", clientOrderId, fill });

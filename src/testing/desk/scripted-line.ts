@@ -53,6 +53,7 @@ interface Script {
   readonly tag?: string;
   readonly bestTicks?: () => number;
   readonly rates?: RateSource;
+  readonly nowNs?: LineParts["nowNs"];
   readonly pause?: LineParts["pause"];
 }
 
@@ -99,7 +100,7 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
     },
     key: new KeyWatch((message) => told.push(message), String),
     isUp: () => true,
-    nowNs: () => 0,
+    nowNs: script.nowNs ?? (() => 0),
     tell: (message) => told.push(message),
     report: () => undefined,
     pause: script.pause ?? (() => turn(true)),

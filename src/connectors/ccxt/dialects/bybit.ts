@@ -161,6 +161,8 @@ export class BybitAccount extends BybitOrders {
   override async forbiddenAmong(markets: readonly MarketInterface[]): Promise<string[]> {
     const row = z.object({ symbol: z.string() });
     const offered = await allPages((cursor) => this.page("privateGetV5AccountInstrumentsInfo", { cursor }, row));
+    // An empty list proves nothing about a market.
+    if (offered.length === 0) return [];
     return markets
       .filter(({ id }) => !offered.some(({ symbol }) => symbol === id))
       .map(({ id }) => `${id} is not among the instruments that Bybit offers to this account`);
@@ -294,7 +296,9 @@ export class BybitAccount extends BybitOrders {
         row.qty === "0" ? "0" : negated(row.cashFlow),
       ]);
       const change = decimalSum(...beyond, fill.execFee);
-      return change === "0" ? [] : [{ ...own[0], change }];
+      // The desk knows a charge by its time, which a later row of the same trade must not change.
+      const transactionTime = String(Math.min(...own.map((row) => Number(row.transactionTime))));
+      return change === "0" ? [] : [{ ...own[0], change, transactionTime }];
     });
     return [...apart, ...within];
   }

@@ -133,6 +133,8 @@ export class OkxAccount extends OkxOrders {
   override async forbiddenAmong(markets: readonly MarketInterface[]): Promise<string[]> {
     const params = { instType: this.instType };
     const offered = await this.rows("privateGetAccountInstruments", params, z.object({ instId: z.string() }));
+    // An empty list proves nothing about a market.
+    if (offered.length === 0) return [];
     return markets
       .filter(({ id }) => !offered.some(({ instId }) => instId === id))
       .map(({ id }) => `${id} is not among the instruments that OKX offers to this account`);
@@ -290,7 +292,9 @@ export class OkxAccount extends OkxOrders {
       const profit = fill?.fillPnl ?? own[0].pnl;
       if (fill === undefined || profit === undefined) return [];
       const balChg = decimalSum(...own.map((bill) => bill.balChg), negated(profit), negated(fill.fee));
-      return balChg === "0" ? [] : [{ ...own[0], balChg }];
+      // The desk knows a charge by its time, which a later bill of the same trade must not change.
+      const ts = String(Math.min(...own.map((bill) => Number(bill.ts))));
+      return balChg === "0" ? [] : [{ ...own[0], balChg, ts }];
     });
     return [...apart, ...within];
   }

@@ -12,8 +12,8 @@ export type PortfolioEntry =
   /** The venue's position or balance was adopted. */
   | { readonly kind: "positionTaken"; readonly market: number; readonly lots: Lots; readonly markTicks: Ticks }
   | { readonly kind: "balanceTaken"; readonly venue: number; readonly asset: number; readonly units: bigint }
-  /** The opening state of a venue's account was adopted. */
-  | { readonly kind: "accountOpened"; readonly venue: number }
+  /** The opening state of a venue's account was adopted. See `SeenAccount` for `chargesSinceNs`. */
+  | { readonly kind: "accountOpened"; readonly venue: number; readonly chargesSinceNs?: Nanos }
   /** The account traded until then under a journal that is lost. */
   | { readonly kind: "accountTakenOver"; readonly venue: number; readonly asOfNs: Nanos }
   /** An order that rests at a venue and was not ours is the house's from now on. */
