@@ -2,6 +2,7 @@
 import type { ChatService } from "../../desk/monitor/escalation.ts";
 import { ChatNotices } from "../../live/alerts/chat-notices.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
+import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { marginedAssets } from "../../world/scenario/described-instruments.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import { brokerFilesOf } from "../../world/scenario/exchange-venues.ts";
@@ -24,16 +25,26 @@ interface Listeners {
 const CHANGES: readonly (readonly [text: string, concerns: (desk: UpgradedDesk) => boolean])[] = [
   ["entries and plain closes stay within 5% of the price at the decision", () => true],
   ["kill no longer holds stops and hedges; only kill --all-orders does", () => true],
+  ["resume ends one kill at a time", () => true],
   [
     "a strategy's contracts are closed when its own equity reaches the maintenance margin",
     (desk) => hasContracts(desk) && hasBudget(desk),
   ],
-  ["a flatten leaves positions alone that were opened by hand", (desk) => hasContracts(desk) && !desk.isOnPaper],
+  [
+    "a flatten leaves positions alone that were opened by hand, and entries against them are denied",
+    (desk) => hasContracts(desk) && !desk.isOnPaper,
+  ],
+  ["dividends and other income of a contract count in its strategy's profit", hasContracts],
   [
     "stale own data or a member's stale column blocks the entries of the strategy that reads it",
     ({ spec }) => (spec.extraData ?? []).length > 0 || spec.swarm !== undefined,
   ],
-  ["an entry of unknown fate is not sent again", (desk) => hasBroker(desk) && !desk.isOnPaper],
+  ["an entry of unknown fate is not sent again", isLiveAtBroker],
+  ["after a jump in a share's price, exits wait up to 10 s for the broker to rule out a split", isLiveAtBroker],
+  [
+    "a Python strategy fails above 2 GiB of memory",
+    ({ scenario }) => scenario.agents.some((group) => "file" in group && isPythonFile(group.file)),
+  ],
   [
     "the guards in a member's own file hold, where they are stricter than the swarm's",
     ({ spec }) => spec.swarm !== undefined,
@@ -60,6 +71,7 @@ function hasBudget({ spec }: UpgradedDesk): boolean {
   return [spec, ...spec.strategies].some(({ budget }) => budget !== undefined);
 }
 
-function hasBroker({ scenario }: UpgradedDesk): boolean {
+function isLiveAtBroker({ scenario, isOnPaper }: UpgradedDesk): boolean {
+  if (isOnPaper) return false;
   return brokerFilesOf(scenario).length > 0 || scenario.venues.some(({ exchange }) => exchange === "fix");
 }
