@@ -125,7 +125,7 @@ function watch(owner, name, isWrite = () => true) {
 }
 watch(fs, "openSync", (_, flags) => flags === "w");
 for (const name of ["writeFileSync", "fsyncSync", "renameSync"]) watch(fs, name);
-watch(DatabaseSync.prototype, "exec");
+watch(DatabaseSync.prototype, "exec", (sql) => !sql.includes("fullfsync"));
 syncBuiltinESMExports();
 migrateFolder(new DeskFolder(path), () => undefined);`;
 

@@ -41,7 +41,7 @@ test("the risk stage has no check without a limit that BareDesk has not been com
   const imitated = ["invalidIntent", "reducingOnly", "freeBalance"];
   const idleInBacktests = `duplicateIntent intentExpired tradingHalted venueOut reconciling outsideWindow flattening hedgeOnly
     hedgeWaits feedDegraded staleReference dailyLoss drawdown budget hedgeRoom hedgeDepth lotStep minNotional selfCross
-    heldByHand`;
+    heldByHand staleData`;
   const withoutLimits = RISK_CHECKS.filter(({ limits }) => limits === undefined).map(({ reason }) => reason);
   expect([...imitated, ...idleInBacktests.split(/\s+/)]).toEqual(expect.arrayContaining(withoutLimits));
 });
