@@ -44,18 +44,25 @@ export function VerdictPanel({ entry }: { entry: DecisionEntry }): ReactNode {
         <Empty title="Orders not loaded">The page holds recent orders only. Replay from here to see these.</Empty>
       )}
       {!lacksOrders && intents.length === 0 && <Empty title="Nothing to check">No order reached the risk stage.</Empty>}
-      {intents.map((intent) => (
-        <div className="entry" key={intent.id}>
-          <b className={intent.verdict === "allowed" ? undefined : "warning"}>
-            {labelText(intent.verdict)}
-            {intent.rule !== null && `: ${labelText(intent.rule)}`}
-          </b>
-          <p>{intent.verdict === "allowed" ? "The order passed every check." : intent.explanation}</p>
-          <small>
-            {intentText(run, intent)}, {quantityText(run, intent.market, intent.allowedLots)} allowed
-          </small>
-        </div>
-      ))}
+      {intents.map((intent) =>
+        intent.purpose === "waiting" ? (
+          <div className="entry" key={intent.id}>
+            <b>Not checked yet</b>
+            <p>The desk sends this order when its price is there. It is then checked, and listed again.</p>
+          </div>
+        ) : (
+          <div className="entry" key={intent.id}>
+            <b className={intent.verdict === "allowed" ? undefined : "warning"}>
+              {labelText(intent.verdict)}
+              {intent.rule !== null && `: ${labelText(intent.rule)}`}
+            </b>
+            <p>{intent.verdict === "allowed" ? "The order passed every check." : intent.explanation}</p>
+            <small>
+              {intentText(run, intent)}, {quantityText(run, intent.market, intent.allowedLots)} allowed
+            </small>
+          </div>
+        ),
+      )}
     </Panel>
   );
 }

@@ -59,6 +59,7 @@ const PURPOSES = {
   new: "A new order",
   replace: "A change to a working order",
   exit: "An exit",
+  waiting: "An order that waits at the desk",
   slice: "A slice of a larger order",
 };
 

@@ -16,6 +16,7 @@ export interface ContingentOrdersHost {
   after(delayNs: Nanos, run: () => void): unknown;
   /** Subscribes to a market's trades, unless the desk has them already. */
   followTrades?(market: number): void;
+  onHeld?(order: ContingentOrder): void;
   /** A trigger was reached. */
   onTriggered?(order: ContingentOrder): void;
   /** Nothing of it trades any more; `reason` is why the risk stage denied it, `canceledByOwner`, `expired` or `none`. */

@@ -1,4 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
+import type { ContingentOrder } from "./contingent-order.ts";
 import type { DeskStopwatch } from "./desk-stopwatch.ts";
 import type { ExecutionAlarm, IngestAlarm } from "./alarm.ts";
 import type { OrderRecord, ReplaceOutcome } from "./order-record.ts";
@@ -21,6 +22,10 @@ export interface DeskObserver {
   onFeedAlarm?(alarm: IngestAlarm): void;
   /** An intent has been placed as an order, or denied. */
   onDecided?(intent: Intent, outcome: IntentOutcome): void;
+  /** An order waits at the desk. Each part of it that leaves is an intent of its own. */
+  onHeld?(order: ContingentOrder): void;
+  /** @param reason why the risk stage denied it, `canceledByOwner`, `expired` or `none` */
+  onHoldEnded?(order: ContingentOrder, reason: string): void;
   onAccepted?(order: OrderRecord): void;
   /** A fill has been booked, kept apart or refused; the order is undefined where none is known. */
   onFill?(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void;
@@ -92,6 +97,14 @@ export class DeskObservers implements Required<DeskObserver> {
 
   onDecided(intent: Intent, outcome: IntentOutcome): void {
     for (const observer of this.#with.onDecided) observer.onDecided?.(intent, outcome);
+  }
+
+  onHeld(order: ContingentOrder): void {
+    for (const observer of this.#observers) observer.onHeld?.(order);
+  }
+
+  onHoldEnded(order: ContingentOrder, reason: string): void {
+    for (const observer of this.#observers) observer.onHoldEnded?.(order, reason);
   }
 
   onAccepted(order: OrderRecord): void {

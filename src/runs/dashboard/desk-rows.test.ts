@@ -30,7 +30,7 @@ function watch(factory: AgentFactory, positionLotsMax: number) {
   const scenario = scenarioOf({
     duration: "50s",
     agents: ["{ name: trader, file: trader, desk: alpha }"],
-    desks: [`{ name: alpha, cash: { USD: 5000000 }, limits: [${limit}] }`],
+    desks: [`{ name: alpha, cash: { USD: 5000000 }, limits: [${limit}], kill: [{ at: 45s, grade: halt }] }`],
   });
   const world = new World(scenario, { journal: discardingJournal, factories: new Map([["trader", factory]]) });
   const tables = new HistoryTables(world.kernel);
@@ -104,4 +104,21 @@ test("an order that outlives its row changes no other row", () => {
   expect(tables.since(0).intents.map(({ id, lots, status }) => [id, lots, status])).toEqual(
     Array.from({ length: ROWS_MAX.intents }, (_, index) => [501 + index, 502 + index, "denied"]),
   );
+});
+
+test("an order that waits at the desk has a row until a halt cancels it", () => {
+  const { world, tables } = watch(
+    ({ market }) => ({
+      onStart: (agent) => agent.setTimer(10 * NS_PER_SECOND, 0),
+      onTimer: (agent) =>
+        void agent.submit(market, { side: "buy", qtyLots: 2, orderType: "stop", triggerTicks: 104_000 }),
+    }),
+    5,
+  );
+  world.kernel.run(11 * NS_PER_SECOND);
+  expect(tables.since(0).intents).toMatchObject([
+    { purpose: "waiting", status: "waiting", priceTicks: 104_000, lots: 2 },
+  ]);
+  world.kernel.run(46 * NS_PER_SECOND);
+  expect(tables.since(0).intents).toMatchObject([{ status: "canceled" }]);
 });

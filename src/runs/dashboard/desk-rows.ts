@@ -1,3 +1,4 @@
+import { type ContingentOrder, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
@@ -22,6 +23,8 @@ export class DeskRows implements DeskObserver {
   /** By order number: the id of the intent that set its terms, and of the one whose replace is pending. */
   readonly #working = new Map<number, number>();
   readonly #replacing = new Map<number, number>();
+  /** By the number of an order that waits at the desk: the id of its row. */
+  readonly #waiting = new Map<number, number>();
   /** The intent of the fill that is being booked. */
   #filled: number | null = null;
 
@@ -54,6 +57,18 @@ export class DeskRows implements DeskObserver {
     const { plan, closedNs, status } = outcome.order;
     if (closedNs < Infinity) this.#intents.setStatus(id, status);
     else (outcome.kind === "placed" ? this.#working : this.#replacing).set(plan.number, id);
+  }
+
+  onHeld(order: ContingentOrder): void {
+    // A stop shows with its position, and an order that rests at a venue has a row of its own.
+    if (!isWaitingLimit(order) && (order.isExit || order.active !== undefined)) return;
+    const [{ side, limitTicks, triggerTicks }] = order.legs;
+    const terms = { ...order, side, limitTicks: limitTicks ?? triggerTicks, qtyLots: order.lots };
+    this.#waiting.set(order.number, this.#intents.addWaiting(terms));
+  }
+
+  onHoldEnded({ number, lots }: ContingentOrder, reason: string): void {
+    this.#close(this.#waiting, number, lots === 0 ? "sent" : reason === "expired" ? reason : "canceled");
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, { kind }: FillOutcome): void {

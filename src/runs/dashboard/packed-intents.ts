@@ -27,6 +27,8 @@ const Field = {
 } as const;
 const FIELDS = Object.keys(Field).length;
 
+type Terms = Pick<Intent, "agent" | "market" | "side" | "limitTicks" | "qtyLots" | "label">;
+
 /** Why the risk stage cut or denied an intent. */
 type Objection = Pick<IntentRow, "verdict" | "rule" | "explanation">;
 
@@ -52,6 +54,29 @@ export class PackedIntents implements RowSource<IntentRow> {
 
   /** @returns the row's id */
   add(intent: Intent, outcome: IntentOutcome, heard: IntentRow["heard"]): number {
+    const id = this.#addTerms(intent, intent.basis.midHalfTicks, heard);
+    const place = id % CAPACITY;
+    this.#numbers[place * FIELDS + Field.allowedLots] =
+      outcome.kind === "denied" ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
+    this.#purposes[place] = purposeOf(intent);
+    this.#objections[place] = this.#objectionIn(outcome);
+    this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
+    return id;
+  }
+
+  /** For an order that waits at the desk, and has met no check yet. @returns the row's id */
+  addWaiting(terms: Terms): number {
+    const { bidTicks, askTicks } = this.#path.risk.desk.references[terms.market];
+    const id = this.#addTerms(terms, bidTicks > 0 && askTicks > 0 ? bidTicks + askTicks : 0, undefined);
+    const place = id % CAPACITY;
+    this.#numbers[place * FIELDS + Field.allowedLots] = terms.qtyLots;
+    this.#purposes[place] = "waiting";
+    this.#objections[place] = null;
+    this.#statuses[place] = "waiting";
+    return id;
+  }
+
+  #addTerms(intent: Terms, midHalfTicks: number, heard: IntentRow["heard"]): number {
     const { risk, portfolio } = this.#path;
     const { kernel, intents } = this.#tables;
     const { bidTicks, askTicks } = risk.desk.references[intent.market];
@@ -66,18 +91,13 @@ export class PackedIntents implements RowSource<IntentRow> {
     numbers[at + Field.side] = intent.side;
     numbers[at + Field.priceTicks] = intent.limitTicks ?? NaN;
     numbers[at + Field.lots] = intent.qtyLots;
-    numbers[at + Field.midHalfTicks] = intent.basis.midHalfTicks;
+    numbers[at + Field.midHalfTicks] = midHalfTicks;
     numbers[at + Field.bidTicks] = bidTicks;
     numbers[at + Field.askTicks] = askTicks;
     numbers[at + Field.positionLots] = portfolio.subAccounts[intent.agent].positions[intent.market].lots;
-    numbers[at + Field.allowedLots] =
-      outcome.kind === "denied" ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
     numbers[at + Field.filledLots] = 0;
     numbers[at + Field.orderId] = intent.label?.orderId ?? 0;
     this.#heard[place] = heard;
-    this.#purposes[place] = purposeOf(intent);
-    this.#objections[place] = this.#objectionIn(outcome);
-    this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
     return id;
   }
 

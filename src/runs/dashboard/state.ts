@@ -366,14 +366,14 @@ export interface IntentRow extends Row {
   readonly orderId?: number | undefined;
   /** The message or signal that the agent was handling when it sent the order, as a sentence. */
   readonly heard?: string | undefined;
-  readonly purpose: "new" | "replace" | "exit" | "slice";
+  readonly purpose: "new" | "replace" | "exit" | "slice" | "waiting";
   readonly verdict: "allowed" | "cut" | "denied" | "rejected";
   readonly allowedLots: number;
   /** The check that cut or denied it, and what that check means. */
   readonly rule: string | null;
   readonly explanation: string | null;
   readonly filledLots: number;
-  /** `denied`, `sent`, `working`, `replaced`, or the order's final status. */
+  /** `denied`, `waiting`, `sent`, `working`, `replaced`, or the order's final status. */
   readonly status: string;
 }
 
