@@ -116,17 +116,32 @@ test.each(["okx-perp", "bybit-perp"] as const)(
   async (name) => {
     const venue = await startVenue(name);
     const dividend = { amount: "-80", timeMs: venue.nowMs - 60_000 };
-    venue.dividends.push(dividend, dividend);
+    // At Bybit they fill more than a page.
+    const dividends = Array.from({ length: 51 }, () => dividend);
+    venue.dividends.push(...dividends);
     venue.fundings.push({ ...dividend, amount: "-0.3" });
     venue.transfers = [{ ...dividend, asset: "USDT", amount: "9" }];
     venue.fill(venue.place({ ...ORDER, clientId: "" }), "0.1", "0.01");
     const connector = await connect(venue.spec);
-    expect(await connector.otherIncome!(dividend.timeMs)).toEqual(
-      [dividend, dividend].map((each) => ({ symbol, ...each })),
-    );
+    expect(await connector.otherIncome!(dividend.timeMs)).toEqual(dividends.map((each) => ({ symbol, ...each })));
     expect(await connector.movements!(dividend.timeMs)).toEqual(venue.transfers);
   },
 );
+
+test.each([
+  ["okx-perp", "GET /api/v5/account/bills"],
+  ["bybit-perp", "GET /v5/account/transaction-log"],
+] as const)("%s counts a transfer that names the contract as no income", async (name, route) => {
+  const venue = await startVenue(name);
+  const timeMs = venue.nowMs;
+  const data = [{ instId: "BTC-USDT-SWAP", instType: "SWAP", type: "6", ccy: "USDT", balChg: "9", ts: String(timeMs) }];
+  const row = { symbol, category: "linear", type: "TRANSFER_IN", currency: "USDT", change: "9" };
+  const list = [{ ...row, transactionTime: String(timeMs) }];
+  venue.answers.set(route, { code: "0", data, retCode: 0, result: { list } });
+  const connector = await connect(venue.spec);
+  expect(await connector.otherIncome!(timeMs)).toEqual([]);
+  expect(await connector.movements!(timeMs)).toEqual([{ asset: "USDT", amount: "9", timeMs }]);
+});
 
 test.each([
   ["okx-perp", "99.5", "101.5"],

@@ -6,17 +6,18 @@ import { otherDesksAtExchange } from "./other-desks.ts";
 const NOW_MS = 100 * DAY_MS;
 const symbol = "ETHUSDT";
 /** The desk that starts is `dip`. */
-const OWN = "dip1a2b3c";
+const OWN = "dipsa1b2c";
 const UP = "up9z8y7x";
 
 interface Account {
+  readonly isOwnPosition?: boolean;
   readonly open?: readonly string[];
   /** The id of each order, what it has bought, and how many days ago. Oldest first. */
   readonly traded?: readonly (readonly [id: string, qty: number, daysAgo?: number])[];
 }
 
 /** As at Binance, fills do not name their orders. @returns what the search says of each desk that it finds */
-async function search({ open = [], traded = [] }: Account): Promise<string[]> {
+async function search({ open = [], traded = [], isOwnPosition = false }: Account): Promise<string[]> {
   const ids = [...traded.map(([id]) => id), ...open];
   const orders = ids.map((clientOrderId, at) => ({ symbol, clientOrderId, orderId: String(at) }) as ExchangeOrder);
   const fills = traded.map(([, qty, daysAgo = 0], at) => {
@@ -37,7 +38,7 @@ async function search({ open = [], traded = [] }: Account): Promise<string[]> {
     contracts: [symbol],
     desk: "dip",
     tag: OWN.slice("dip".length),
-    isOwnPosition: () => false,
+    isOwnPosition: () => isOwnPosition,
     ask: (request) => request(),
   });
   return found.map(({ name, sign }) => `${name} ${sign}`);
@@ -76,6 +77,8 @@ test.each<[string, Account, string]>([
 test.each<[string, Account]>([
   ["orders by hand", { open: ["web_aB3", "", "myownorder123", "x-Cb7ytekJ1234567890"], traded: [["ios_1", 1]] }],
   ["the desk's own orders", { open: [`${OWN}20`], traded: [[`${OWN}10`, 1]] }],
+  ["an own order that also reads as the first of a desk dips", { open: [`${OWN}310`] }],
+  ["a position that is exactly the desk's own", { traded: [[`${UP}10`, 1]], isOwnPosition: true }],
   ["an earlier journal of the desk", { open: ["dip9z8y7x20"], traded: [["dip9z8y7x10", 1]] }],
   [
     "a desk's position that was closed by hand",
