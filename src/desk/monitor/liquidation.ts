@@ -39,7 +39,8 @@ export function valuedPosition(
   const position = portfolio.subAccounts[agent].positions[market];
   const { lots } = position;
   const reference = desk.references[market];
-  const priceTicks = Math.round(goingTicks(reference)) || desk.lastPrices[market];
+  const roundAgainst = lots > 0 ? Math.floor : Math.ceil;
+  const priceTicks = roundAgainst(goingTicks(reference)) || desk.lastPrices[market];
   if (priceTicks === 0) return undefined;
 
   const worthOf = (units: Units): Units => desk.valuation.worthOf(listed.quoteAsset, units) ?? NaN;
