@@ -88,3 +88,13 @@ test("--previous goes back one version, also at a person's start", async () => {
   expect(await adopt()).toMatch(/changed: .*lib.mjs.*version, \w{8} in place of \w{8}/);
   expect([start({}), start()]).toEqual(["AAA", "AAA"]);
 });
+
+test("--previous takes back an adoption that still waits", async () => {
+  const { write, start, adopt } = openSwarm();
+  write("B");
+  start({});
+  write("C");
+  await adopt("book.yaml");
+  await adopt();
+  expect(start()).toBe("BBB");
+});

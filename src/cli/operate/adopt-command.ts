@@ -61,8 +61,13 @@ export async function adoptCommand(files: readonly string[], options: AdoptOptio
   return ExitCode.ok;
 }
 
+/** One version back from an adoption that still waits is the code that the desk trades. */
 function previousCode(folder: DeskFolder, account: "live" | "paper"): CodeRecord {
-  const previous = readCode(folder, `${account}Previous`);
+  const [traded, earlier] = [findCode(folder, account), readCode(folder, `${account}Previous`)];
+  const waiting = findCode(folder, "adopted");
+  const isNew =
+    waiting && [traded, earlier].every((known) => known === undefined || versionName(known) !== versionName(waiting));
+  const previous = isNew ? traded : earlier;
   if (previous === undefined)
     throw new UserError(
       `${folder.path} has kept no previous version. Name the files to go back to, which may be among its copies in ${folder.file("code")}`,
