@@ -17,6 +17,8 @@ test("a strategy's name finds its desk, but never chooses between paper and live
     mkdirSync(join("desks", name), { recursive: true });
     writeFileSync(join("desks", name, "journal.db"), "");
   }
+  // A start that was refused has left this one.
+  mkdirSync(join("desks", "dip-live-okx"));
   expect(findDesk("dip").path).toBe(join("desks", "dip-live-binance"));
   expect(() => findDesk("dipper")).toThrow("there are 2 desks");
 });

@@ -31,7 +31,10 @@ function pathOf(named: string): string {
   return ofFile.length === 0 ? named : onlyOf(ofFile);
 }
 
-function onlyOf(found: readonly string[]): string {
+/** A start that was refused leaves a folder without a desk in it, which must not get in the way of a plain `kill`. */
+function onlyOf(names: readonly string[]): string {
+  const started = names.filter((name) => hasStarted(new DeskFolder(join(DESKS, name))));
+  const found = started.length === 0 ? names : started;
   if (found.length === 1) return join(DESKS, found[0]);
   if (found.length === 0)
     throw new UserError(
@@ -40,6 +43,10 @@ function onlyOf(found: readonly string[]): string {
   throw new UserError(
     `there are ${found.length} desks: say which with ${found.map((name) => `--desk ${join(DESKS, name)}`).join(" or ")}`,
   );
+}
+
+function hasStarted(folder: DeskFolder): boolean {
+  return existsSync(folder.journal) || (readHeartbeat(folder) ?? findContact(folder)) !== undefined;
 }
 
 function foldersIn(path: string): readonly string[] {
