@@ -20,6 +20,7 @@ import { adviceFieldOf } from "./advice-field.ts";
 import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
 import { currencyOf, type ExistingDesk, instrumentsAt, onlyQuote, rateText } from "./desk-currency.ts";
 import { reachOf } from "./fix-address.ts";
+import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 
 export type { ExistingDesk, StrategyScenario };
 
@@ -255,7 +256,7 @@ function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: 
       ...(Object.keys(parameters).length === 0
         ? []
         : [
-            `  with     ${Object.entries(parameters)
+            `  with     ${Object.entries(withoutSecretFields(parameters))
               .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
               .join(", ")}`,
           ]),
@@ -274,7 +275,12 @@ function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: 
             ),
           ]),
       ...((leverage ?? 1) > 1
-        ? [termLine("leverage", `it may hold ${leverage} times its equity, and can lose more than that equity`)]
+        ? [
+            termLine(
+              "leverage",
+              `it may hold ${leverage} times its equity; a gap in the price can cost more than the budget`,
+            ),
+          ]
         : []),
       `  limits   ${limits.map((limit) => limit.join("=")).join(", ") || "none"} (--limit changes them)`,
       ...(switches.length === 0
@@ -349,7 +355,12 @@ function buildSwarm(
       termLine("budget", budgetText(cash, quote)),
       ...divisionLines(division, flags),
       ...((leverage ?? 1) > 1
-        ? [termLine("leverage", `each member may hold ${leverage} times its equity, and can lose more than that`)]
+        ? [
+            termLine(
+              "leverage",
+              `each member may hold ${leverage} times its equity; a gap in the price can cost more than the budget`,
+            ),
+          ]
         : []),
       termLine("limits", `${shown.map((limit) => limit.join("=")).join(", ") || "none"} (--limit changes them)`),
     ],

@@ -8,6 +8,7 @@ import type { OpenedMember, OpenedSwarm } from "./strategy-file.ts";
 import { termLine } from "./terms-text.ts";
 import { UserError } from "../../core/errors.ts";
 import { hasOwnExchanges, venuesOf } from "./cash-division.ts";
+import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 
 export interface MembersOnDesk {
   readonly swarm: object;
@@ -118,7 +119,7 @@ function memberText(
     `${name}: ${weight === 0 ? "weight 0, opens nothing" : `weight ${weight}, a share of ${share}`}`,
     `${symbols.join(", ")}${intervalMs === undefined ? "" : ` on ${intervalText(intervalMs)}`}`,
     ...(trader === undefined ? [] : ["an AI trader"]),
-    ...Object.entries(parameters).map(([key, value]) => `${key}=${JSON.stringify(value)}`),
+    ...Object.entries(withoutSecretFields(parameters)).map(([key, value]) => `${key}=${JSON.stringify(value)}`),
     ...Object.entries(limits).map((limit) => limit.join("=")),
   ].join("; ");
 }

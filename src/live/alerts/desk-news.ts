@@ -25,6 +25,7 @@ import { printable } from "../../core/printable.ts";
 import { memberStateText, summarizeMembers, weightText } from "../../runs/summary/swarm-summary.ts";
 import type { FundingShare } from "../../desk/model/funding.ts";
 import type { FundingPaid } from "../../runs/performance/trade-funding.ts";
+import type { ExchangeClosing } from "../../desk/model/venue-fill.ts";
 
 const FILE = "notified.json";
 /** A start that comes later than this is a good time to recall an alert that still holds. */
@@ -36,6 +37,9 @@ const REASONS: Readonly<Record<string, string>> = {
   time: "time limit",
   operator: "closed by the operator",
   outside: "closed outside the desk",
+  liquidation: "the budget has reached the maintenance margin",
+};
+const EXCHANGE_REASONS: Readonly<Record<ExchangeClosing, string>> = {
   liquidation: "liquidation by the exchange",
   deleveraging: "auto-deleveraging by the exchange",
   delisting: "delisting by the exchange",
@@ -210,8 +214,9 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   const deal = `${first.agent} ${verb} ${onGrid(qty, instrument.lot)} ${first.instrument} at ${onGrid(notional / qty)} on ${first.venue}`;
   const held = heldQty === 0 ? "now flat" : `now holds ${onGrid(heldQty, instrument.lot)}`;
   if (isExit) {
-    const exit = first.byExchange ?? first.exit;
-    const reason = exit === undefined ? (first.tag ?? "order") : (REASONS[exit] ?? exit);
+    const { byExchange, exit, tag = "order" } = first;
+    const ownReason = exit === undefined ? tag : (REASONS[exit] ?? exit);
+    const reason = byExchange === undefined ? ownReason : EXCHANGE_REASONS[byExchange];
     const result = `${signed(profit)} ${options.listing.assets.assets[options.reportingAsset].code} (${signed((100 * profit) / cost)}%)`;
     return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}`;
   }
