@@ -1,6 +1,8 @@
 import { lotsOf, marketSavedAs, ticksOf } from "../agents/strategy/plain-numbers.ts";
 import type { Lots, Ticks } from "../core/units.ts";
 import { isTriggered, isWaitingLimit } from "../desk/model/contingent-order.ts";
+import { isHaltByPerson } from "../desk/monitor/kill-sources.ts";
+import type { Kill } from "../desk/monitor/kill-switch.ts";
 import { Side, type SideName } from "../model/side.ts";
 import type { Desk } from "./desk.ts";
 
@@ -12,12 +14,22 @@ export interface OrderAtDesk {
   readonly lots: Lots;
   /** Its trigger if it waits for that, or else its limit. */
   readonly priceTicks: Ticks | undefined;
-  readonly waitsFor: "trigger" | "price" | "nextSlice" | "close" | "nextAttempt";
+  readonly waitsFor: "trigger" | "price" | "nextSlice" | "close" | "nextAttempt" | "resume";
 }
 
 /** The orders that wait at a desk. A halt cancels them like those at a venue. */
 export function ordersAtDesk(desk: Desk): OrderAtDesk[] {
   return [...ordersForAPrice(desk), ...largeOrders(desk), ...ordersOfStrategies(desk)].filter(({ lots }) => lots > 0);
+}
+
+/** How many of the orders that strategies have saved end with a kill. The strategies cancel those themselves. */
+export function savedOrdersEndedBy(kill: Kill, desk: Desk): number {
+  const endsCloses = kill.grade === "flatten" || isHaltByPerson(kill);
+  const { exposure } = desk.path.risk.desk;
+  return [...ordersOfStrategies(desk)].filter(
+    (order) =>
+      desk.kill.covers(kill, order) && (endsCloses || exposure.closable(order.agent, order.market, order.side) === 0),
+  ).length;
 }
 
 function* ordersForAPrice({ agents: { contingent }, path }: Desk): Iterable<OrderAtDesk> {
@@ -41,19 +53,24 @@ function* largeOrders({ agents }: Desk): Iterable<OrderAtDesk> {
 }
 
 /** Those that a strategy has saved, and has not handed to the desk's order path. */
-function* ordersOfStrategies({ agents: { onBars }, options: { roster, markets } }: Desk): Iterable<OrderAtDesk> {
+function* ordersOfStrategies({ agents: { onBars }, options: { roster, markets }, path }: Desk): Iterable<OrderAtDesk> {
+  const { scopes, trading, holdsCloses } = path.risk.desk;
   for (const [agent, name] of roster.agents.entries())
     for (const saved of onBars.memory.ordersOf(name)) {
       const market = marketSavedAs(saved, markets);
       const { order, leavesQty, heldSinceMs, isUnwanted } = saved.terms as unknown as SavedTerms;
       if (market === undefined || isUnwanted === true || onBars.isWorking(agent, saved.id)) continue;
+      const isHalted = scopes
+        .of(markets.indexOf(market), agent)
+        .some(({ number }) => trading[number] === "halted" && holdsCloses[number]);
+      const retry = isHalted ? "resume" : "nextAttempt";
       yield {
         agent,
         market: markets.indexOf(market),
         side: Side[order.side],
         lots: lotsOf(market, leavesQty),
         priceTicks: order.price === undefined ? undefined : ticksOf(market, order.price),
-        waitsFor: heldSinceMs === undefined ? "nextAttempt" : "close",
+        waitsFor: heldSinceMs === undefined ? retry : "close",
       };
     }
 }

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { KillCommandOptions } from "../../src/cli/operate/kill-command.ts";
 import { killCommand } from "../../src/cli/operate/kill-command.ts";
+import { resumeCommand } from "../../src/cli/operate/resume-command.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
 import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
@@ -88,6 +89,15 @@ describe.each([SPOT, USDM])("at $exchange", (subject) => {
     expect(await resting(rig, subject)).toEqual(["stop"]);
     await kill(rig, { allOrders: true });
     expect(await resting(rig, subject)).toEqual([]);
+  });
+
+  test("status knows that kill --all-orders has taken the stop, also after a resume without the desk", async () => {
+    const rig = await long(subject);
+    await rig.stop();
+    const unprotected = /its stop 2900.00 .*UNPROTECTED.*kill --all-orders has canceled it/;
+    expect((await kill(rig, { allOrders: true }))[1]).toMatch(unprotected);
+    await resumeCommand({ scope: "portfolio", desk: rig.folder.path });
+    expect([new KillLatch(rig.folder).read(), statusOf(rig)]).toEqual([[], expect.stringMatching(unprotected)]);
   });
 
   test("a flatten without the desk closes what a sale by hand has left, once, and the next start agrees", async () => {

@@ -1,12 +1,12 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { BLOCK_KINDS } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
-import { nextToRelease } from "../../desk/monitor/kill-sources.ts";
+import { nextToRelease, sourceOf, WITH_ALL_ORDERS } from "../../desk/monitor/kill-sources.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
-import { KillLatch, isAt } from "../../live/desk/kill-latch.ts";
+import { KillLatch, isAt, type NamedKill } from "../../live/desk/kill-latch.ts";
 import { findDesk } from "./find-desk.ts";
 import { scopeName } from "./kill-command.ts";
 import { PATIENCE_MS, latchedBlocks } from "./status-command.ts";
@@ -52,14 +52,23 @@ export async function resumeCommand(options: ResumeCommandOptions): Promise<numb
 
   const where = scopeText({ kind: wanted.scope, name: wanted.name });
   const none = wanted.grade === undefined ? "nothing was stopped" : `there is no kill of the grade ${wanted.grade}`;
-  const what = ended === undefined ? `${none} at ${where}` : `1 released: ${ended.grade} ${where}`;
-  const held = left.map(({ grade, scope: kind, name }) => `${grade} ${scopeText({ kind, name })}`);
-  terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(", ")}`);
+  const what = ended === undefined ? `${none} at ${where}` : `1 released: ${nameOf(ended)}`;
+  const held = left.map(nameOf);
+  terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(" and ")}`);
   if (ended?.grade === "flatten" && "open" in ended && ended.open.length > 0)
     terminal.log(`this calls the flatten off: the desk keeps ${ended.open.join(", ")}`);
+  if (answer === "absent" && latch.hasCanceledStops)
+    terminal.log(
+      "the desk does not run, so the stops that kill --all-orders has canceled stay away until you start it",
+    );
   const others = blocks.filter(
     ({ name, waitsFor }) => waitsFor !== "nextOrder" && !BLOCK_KINDS[name].denials.includes("tradingHalted"),
   );
   for (const line of blockLines([...latchedBlocks(left), ...others], options.desk)) terminal.log(line);
   return exitCode;
+}
+
+function nameOf(kill: NamedKill): string {
+  const name = `${kill.grade} ${scopeText({ kind: kill.scope, name: kill.name })}`;
+  return sourceOf(kill) === "silence" ? name + WITH_ALL_ORDERS : name;
 }

@@ -133,7 +133,7 @@ test("a swarm's status is one table in cents, and calls a member by its name, ex
 test("a flatten says that no position is left only once no order can open one", () => {
   const done = { scope: "strategy", name: "a", grade: "flatten", by: "ann", gone: 0, pending: 0 } as const;
   const textOf = (changes: object) => killText({ ...done, unknown: [], open: [], ...changes });
-  expect(textOf({})).toMatch(/; no position is left open$/);
+  expect(textOf({})).toMatch(/; none of its positions is left open$/);
   for (const changes of [{ open: ["ETHUSDT"] }, { pending: 1 }, { unknown: ["a-1"] }, { grade: "halt" }])
     expect(textOf(changes)).not.toContain("no position");
 });

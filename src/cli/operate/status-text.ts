@@ -133,7 +133,7 @@ export function killText({ grade, scope, name, by, gone, pending, unknown, open 
   const orders = `${grade} ${what} (${by}): ${gone} orders canceled or ended, ${pending} pending${unknownText(unknown)}`;
   if (open.length > 0) return `${orders}; holds ${open.join(", ")}`;
   const isFlat = grade === "flatten" && pending === 0 && unknown.length === 0;
-  return isFlat ? `${orders}; no position is left open` : orders;
+  return isFlat ? `${orders}; none of its positions is left open` : orders;
 }
 
 /** Fills that match no order, with the numbers by which they are claimed. */

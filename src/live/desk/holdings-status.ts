@@ -107,6 +107,7 @@ const WAITS: Readonly<Record<WaitingStatus["waitsFor"], string>> = {
   nextSlice: " in further slices",
   close: " at the close",
   nextAttempt: ", and the desk tries again",
+  resume: ", and the desk sends it when you resume",
 };
 
 export function waitingText({ agent, side, qty, symbol, triggerPrice, price, waitsFor }: WaitingStatus): string {

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
-import { areAlike, isPassing } from "../../desk/monitor/kill-sources.ts";
+import { areAlike, isPassing, WITH_ALL_ORDERS } from "../../desk/monitor/kill-sources.ts";
 import { readText, replaceFile } from "./desk-folder.ts";
 import type { DeskFolder } from "./desk-folder.ts";
 
@@ -53,6 +53,12 @@ export class KillLatch {
   /** Whether the whole desk waits for a person. */
   get haltsEverything(): boolean {
     return this.read().some((kill) => kill.scope === "portfolio" && kill.grade !== "reduceOnly" && !isPassing(kill));
+  }
+
+  /** Whether `kill --all-orders` has taken the stops away, and no desk has run since its release to place them again. */
+  get hasCanceledStops(): boolean {
+    const { kills, settled } = this.#read();
+    return [...kills, ...settled].some(({ by = "" }) => by.endsWith(WITH_ALL_ORDERS));
   }
 
   /** Whether a kill that the journal has was released while the desk was down. */

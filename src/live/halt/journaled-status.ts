@@ -8,12 +8,15 @@ import { originUnixMsOf } from "../exchange-link/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { HoldingStatus } from "../desk/holdings-status.ts";
 import { holdingText } from "../desk/holdings-status.ts";
+import { KillLatch } from "../desk/kill-latch.ts";
 import { type LimitOrdersStatus, limitOrdersOf, limitOrdersText } from "../desk/limit-orders-status.ts";
 import { exchangeModeOf, findContact } from "../desk/venue-contact.ts";
 import type { NotedPosition } from "./flatten-note.ts";
 import { flattenedSince } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
 import { moneyText } from "../../runs/performance/figure-text.ts";
+
+const CANCELED = "kill --all-orders has canceled it, and a running desk places it again after a resume";
 
 /** The last state of a desk at exchanges that does not run. */
 export type JournaledStatus =
@@ -38,7 +41,10 @@ export function journaledStatus(folder: DeskFolder): JournaledStatus | undefined
   try {
     const books = JournaledBooks.read(folder, contact.desk, contact.exchanges);
     const at = new Date(originUnixMsOf(books.market) + books.lastNs / NS_PER_MILLISECOND).toISOString();
-    const holdings = holdingsOf(books, exchangeModeOf(folder) === "paper");
+    const { hasCanceledStops } = new KillLatch(folder);
+    const holdings = holdingsOf(books, exchangeModeOf(folder) === "paper").map((holding) =>
+      hasCanceledStops && holding.stopPrices.length > 0 ? { ...holding, restingQty: "0", problem: CANCELED } : holding,
+    );
     const { markets } = books.portfolio.listing;
     const limitOrders = limitOrdersOf(books.orders, books.portfolio);
     return {
