@@ -17,6 +17,7 @@ async function open({
   lot = "1",
   folder = mkdtempSync(join(tmpdir(), "paper-")),
   exchange = {},
+  isDesk = true,
 } = {}) {
   const moves = isContract ? "always" : "unfilled";
   const terms = { file: join(folder, "paper.db"), cash: { USD: "10000" }, chargesBoughtAsset: true };
@@ -26,8 +27,9 @@ async function open({
     [{ ...FILTERS, lot }],
   );
   onTestFinished(() => connector.close().then(() => rmSync(folder, { recursive: true, force: true })));
-  const { caveats } = await connector.describe();
-  await connector.listen({ onOrder: () => undefined, onFill: () => undefined } as unknown as AccountListener);
+  const { caveats } = isDesk ? await connector.describe() : {};
+  if (isDesk)
+    await connector.listen({ onOrder: () => undefined, onFill: () => undefined } as unknown as AccountListener);
   const bids = [99, 98].map((priceTicks) => ({ priceTicks, lots: 10 }));
   const asks = [101, 102].map((priceTicks) => ({ priceTicks, lots: 10 }));
   const book = {
@@ -178,7 +180,11 @@ type Prices = readonly [open: number, high: number, low: number, close: number];
 const QUIET: Prices = [100, 101, 99, 100];
 
 /** At 12:00:30 a desk buys 5 contracts, places a stop at 95 with a target at 110, and ends. It starts again within the last of these minutes. */
-async function returnAfter(minutes: readonly Prices[], more: Partial<Exchange> = {}, side: "buy" | "sell" = "buy") {
+async function returnAfter(
+  minutes: readonly Prices[],
+  more: Partial<Exchange> = {},
+  { side = "buy", isDesk = true }: { side?: "buy" | "sell"; isDesk?: boolean } = {},
+) {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"], now: NOON_MS + 30_000 });
   onTestFinished(() => void vi.useRealTimers());
   const all = minutes.map(([first, high, low, close], at) => {
@@ -195,7 +201,7 @@ async function returnAfter(minutes: readonly Prices[], more: Partial<Exchange> =
   await before.connector.holdings();
   await before.connector.close();
   vi.setSystemTime(NOON_MS + minutes.length * 60_000 - 20_000);
-  const after = await open({ isContract: true, exchange, folder: before.folder });
+  const after = await open({ isContract: true, exchange, folder: before.folder, isDesk });
   const exits = async (): Promise<string[]> =>
     (await after.connector.fills("XUSD", { orderId: "o2" })).map(
       ({ qty, price, timeMs }) => `${qty}@${price} ${new Date(timeMs).toISOString().slice(11, 19)}`,
@@ -218,13 +224,19 @@ test.each<[string, Prices[], string[]]>([
 });
 
 test("a short's stop meets those candles too, and the minute of the start once it has closed", async () => {
-  const { exits, sold, balances } = await returnAfter([QUIET, QUIET, [100, 120, 80, 100]], {}, "sell");
+  const { exits, sold, balances } = await returnAfter([QUIET, QUIET, [100, 120, 80, 100]], {}, { side: "sell" });
   expect(await exits()).toEqual([]);
   await vi.advanceTimersByTimeAsync(25_000);
   sold(1, 130);
   expect(await exits()).toEqual(["5@105 12:03:05"]);
   // It has lost 30, and paid 0.99 and 1.05 in fees.
   expect(await balances()).toEqual({ USD: "9967.96" });
+});
+
+test("a kill without the desk comes too late for a stop that the absence has fired", async () => {
+  const { exits, connector } = await returnAfter([QUIET, [100, 100, 80, 100], QUIET], {}, { isDesk: false });
+  await connector.cancelAll("XUSD");
+  expect(await exits()).toEqual(["5@95 12:01:00"]);
 });
 
 test("a position that was stopped while the desk was away pays no later funding", async () => {

@@ -171,7 +171,7 @@ export class PaperConnector implements Connector {
   }
 
   async cancel(reference: OrderReference): Promise<ExchangeOrder> {
-    await nextTurn();
+    await this.#beforeCancel();
     checkMaySend(this.#maySend);
     const order = this.#account.order(reference);
     if (order?.status !== "open")
@@ -180,7 +180,7 @@ export class PaperConnector implements Connector {
   }
 
   async cancelAll(symbol: string): Promise<void> {
-    await nextTurn();
+    await this.#beforeCancel();
     checkMaySend(this.#maySend);
     for (const order of this.#account.openOrders) if (order.symbol === symbol) this.#cancel(order);
   }
@@ -226,6 +226,13 @@ export class PaperConnector implements Connector {
     this.#funding?.close();
     this.#account.close();
     return Promise.resolve();
+  }
+
+  /** `kill` cancels without a start, and must not take back an order that has filled while the desk was away. */
+  async #beforeCancel(): Promise<void> {
+    await nextTurn();
+    // An exchange that cannot be reached must not keep an order alive.
+    if (this.#filters.length === 0) await this.describe().catch(() => undefined);
   }
 
   #unlessDiskFails(write: () => void): void {
