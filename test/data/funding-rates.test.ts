@@ -312,6 +312,20 @@ describe("defects", () => {
     expect(defects.map(({ kind }) => kind)).toEqual(kinds);
   });
 
+  test.each([
+    ["a later stamp", "time,funding_rate", "", 1, ""],
+    ["its kind", "fundingTime,fundingRate,rateType", ",Regular", 0, ",Special"],
+  ])(
+    "a dividend that differs from the regular payment by %s is added to it",
+    async (_, header, usual, lateMs, kind) => {
+      const dividend = `${PAYMENTS[4] + lateMs},-0.02${kind}`;
+      const { paid, text } = await pay(`${table(header, (ms, rate) => `${ms},${rate}${usual}`)}\n${dividend}`);
+      expect(paid).toBeCloseTo(PAID - 20, 4);
+      expect(text).toContain("such as a dividend, is added to the first: 1 payment");
+      expect(text).not.toContain("duplicate");
+    },
+  );
+
   test("bad rows are findings, and a repeated payment is made once", async () => {
     const rows = [`${PAYMENTS[3] + 5},${rateAt(PAYMENTS[3])}`, `${PAYMENTS[4]},0.0003`, `${PAYMENTS[5]},(0.0001)`];
     const { paid, text } = await pay([PLAIN, ...rows].join("\n"));

@@ -130,6 +130,7 @@ export function findRateColumns(head: TableHead, options: BarOptions): BarColumn
     looksAhead: "next" in named || (fundingTime !== undefined && keys.some((key) => FUNDING_TIMES[1].test(key))),
     hasOnlyNextTime: !("next" in named) && FUNDING_TIMES[1].test(keys[time] ?? ""),
     periodMs: hours === undefined ? undefined : Number(hours) * HOUR_MS,
+    kindAt: find([/^(?:info)?ratetype$/], () => true),
   });
 }
 

@@ -3,6 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { DAY_MS, HOUR_MS, intervalText, timeText } from "../time/bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
+import { withExtrasAdded } from "./extra-payments.ts";
 import { checkStatedInterval, INTERVALS_MS, type RateRows } from "./filled-rates.ts";
 import { checkRates, logMissing, STATED_INTERVAL, usualStepMs } from "./rate-checks.ts";
 import { rateOption } from "./rate-columns.ts";
@@ -169,9 +170,10 @@ function withRoundedTimes(spool: Spool, { assumptions, log }: Reading, intervalM
   // A simulated exchange may pay every few seconds.
   const isHourly =
     intervalMs >= HOUR_MS && !(usualStepMs(rateRowsOf(spool).timeMs.map((ms) => roundedMs(ms))) < LATE_MS);
+  const dueMsOf = (ms: number): number => (isHourly ? roundedMs(ms) : Math.round(ms / 1000) * 1000);
   let movedCount = 0;
-  const rounded = rewritten(spool, (row) => {
-    const timeMs = isHourly ? roundedMs(row[RowSlot.time]) : Math.round(row[RowSlot.time] / 1000) * 1000;
+  const rounded = rewritten(withExtrasAdded(spool, dueMsOf, assumptions), (row) => {
+    const timeMs = dueMsOf(row[RowSlot.time]);
     if (Math.abs(timeMs - row[RowSlot.time]) >= 1000) movedCount++;
     row[RowSlot.time] = timeMs;
     return true;
