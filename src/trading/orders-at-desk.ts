@@ -3,6 +3,7 @@ import type { Lots, Ticks } from "../core/units.ts";
 import { isTriggered, isWaitingLimit } from "../desk/model/contingent-order.ts";
 import { isHaltByPerson } from "../desk/monitor/kill-sources.ts";
 import type { Kill } from "../desk/monitor/kill-switch.ts";
+import type { Holder } from "../desk/order-path/closing-orders.ts";
 import { Side, type SideName } from "../model/side.ts";
 import type { Desk } from "./desk.ts";
 
@@ -30,6 +31,15 @@ export function savedOrdersEndedBy(kill: Kill, desk: Desk): number {
     (order) =>
       desk.kill.covers(kill, order) && (endsCloses || exposure.closable(order.agent, order.market, order.side) === 0),
   ).length;
+}
+
+/** Whether a strategy keeps trying a market order that closes all of its position. */
+export function isTryingToClose(desk: Desk, { agent, market }: Holder): boolean {
+  return [...ordersOfStrategies(desk)].some((order) => {
+    const heldLots = desk.path.risk.desk.exposure.closable(agent, market, order.side);
+    const isRetried = order.waitsFor === "nextAttempt" && order.priceTicks === undefined;
+    return order.agent === agent && order.market === market && isRetried && heldLots > 0 && order.lots >= heldLots;
+  });
 }
 
 function* ordersForAPrice({ agents: { contingent }, path }: Desk): Iterable<OrderAtDesk> {

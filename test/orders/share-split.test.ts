@@ -109,3 +109,11 @@ test("shares that are transferred in leave the stop at work", () => {
   const rig = changeShares(holding(), 2).run(20);
   expect([rig.price(2_930).held(), rig.holds, rig.alerts.includes("shareSplit")]).toEqual([0, 2, false]);
 });
+
+test.each([2, 0.5])("a close that has waited for a split by %d sells all the new shares", (factor) => {
+  const rig = changeShares(holding(), factor).price(3_000 / factor);
+  rig.call((agent, eth) => agent.close(eth)).run(20);
+  expect(rig.account.fills).toHaveLength(1);
+  expect([accept(rig).run(15).held(), rig.account.lots]).toEqual([0, 0]);
+  rig.call((agent) => expect(agent.orders).toEqual([]));
+});

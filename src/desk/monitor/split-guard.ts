@@ -6,6 +6,7 @@ import type { DeskObserver } from "../model/desk-observer.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import { afterSplit, factorOf, type ShareChange, splitOf, type SplitRatio, splitText } from "../model/share-split.ts";
 import type { AccountFollower } from "../order-path/account-follower.ts";
+import type { Holder } from "../order-path/closing-orders.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { shareChangeOf } from "../order-path/share-changes.ts";
 import { holdersOf, jumpFactor, mayHaveSplit, sharePriceTicks } from "../risk/price-jump.ts";
@@ -30,12 +31,19 @@ interface PastJump {
   readonly heldLots: Lots;
 }
 
+interface SplitGuardHost {
+  readonly nowNs: () => Nanos;
+  readonly raise: (cause: AlertCause) => void;
+  /** Whether an agent keeps trying to close all of its position. */
+  readonly isClosing: (holder: Holder) => boolean;
+}
+
 /** Asks the account whether the jump of a share's price is a split. If so it calls a person, and books the split at their word. */
 export class SplitGuard implements DeskObserver {
   readonly #path: OrderPath;
   readonly #desk: RiskDesk;
   readonly #contingent: ContingentOrders;
-  readonly #host: { readonly nowNs: () => Nanos; readonly raise: (cause: AlertCause) => void };
+  readonly #host: SplitGuardHost;
   /** By market: when a jump was first seen, and until when it waits for the account. */
   readonly #waits = new Map<number, { readonly sinceNs: Nanos; untilNs: Nanos }>();
   /** By market: the largest of late. */
@@ -43,11 +51,7 @@ export class SplitGuard implements DeskObserver {
   /** By market: when its last jump proved real. */
   readonly #provedNs = new Map<number, Nanos>();
 
-  constructor(
-    path: OrderPath,
-    contingent: ContingentOrders,
-    host: { readonly nowNs: () => Nanos; readonly raise: (cause: AlertCause) => void },
-  ) {
+  constructor(path: OrderPath, contingent: ContingentOrders, host: SplitGuardHost) {
     this.#path = path;
     this.#desk = path.risk.desk;
     this.#contingent = contingent;
@@ -180,9 +184,12 @@ export class SplitGuard implements DeskObserver {
       if (order.isExit && order.legs.some(({ triggerTicks }) => triggerTicks !== undefined))
         contingent.hold({ ...afterSplit(terms, ratio), label: undefined, endsWhenFlat: true });
     }
+    const closing = holdersOf(this.#desk, market).filter((agent) => this.#host.isClosing({ agent, market }));
     this.#payOutOddLots(market, ratio);
     for (const agent of holdersOf(this.#desk, market)) contingent.plans.split({ agent, market }, ratio);
     this.#path.inner.split(market, ratio);
+    // Their own orders still count old shares.
+    for (const agent of closing) contingent.plans.close({ agent, market }, "close");
     this.#followerOf(market)?.takeShares(market);
     this.#desk.splits.delete(market);
     this.#pastJumps.delete(market);
