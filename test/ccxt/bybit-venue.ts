@@ -145,15 +145,13 @@ export class BybitVenue extends LoopbackVenue {
             change: amount,
             transactionTime: String(timeMs),
           })),
-          ...this.fills
-            .filter(isInSpan)
-            .map(({ timeMs }) => ({
-              ...this.#market,
-              type: "TRADE",
-              currency: "USDT",
-              change: "1",
-              transactionTime: String(timeMs),
-            })),
+          ...this.fills.filter(isInSpan).map(({ timeMs }) => ({
+            ...this.#market,
+            type: "TRADE",
+            currency: "USDT",
+            change: "1",
+            transactionTime: String(timeMs),
+          })),
           ...this.dividends.filter(isInSpan).map(({ amount, timeMs }, id) => ({
             ...this.#market,
             id: `dividend${id}`,
