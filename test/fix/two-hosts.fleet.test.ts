@@ -19,7 +19,7 @@ describeWithPrograms(REDIS, "a desk on two hosts at a FIX broker", () => {
     writeFileSync(rig.folder.file("agent.ts"), "export default () => ({ onStart() {} });");
     writeFileSync(rig.folder.file("desk.yaml"), rig.scenario);
     const hosts = (await pairFlags(await startRedis())).map((flags, host) => {
-      const command = `live desk.yaml --confirm=alpha --lease-time 10s --desk host${host}`.split(" ");
+      const command = `live desk.yaml --confirm=alpha --whole-account --lease-time 10s --desk host${host}`.split(" ");
       const child = spawn(process.execPath, [LAUNCHER, ...command, ...flags], { cwd: rig.folder.path });
       for (const stream of [child.stdout, child.stderr])
         stream.on("data", (data: Buffer) => rig.log.push(String(data)));
