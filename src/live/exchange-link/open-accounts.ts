@@ -18,6 +18,8 @@ export interface ExchangeDeskOptions {
   readonly isPaper?: boolean | undefined;
   readonly isWatched?: boolean | undefined;
   readonly takesOver?: boolean | undefined;
+  /** Whether a lease decides which of two hosts trades. */
+  readonly hasSecondHost?: boolean | undefined;
   readonly log: (text: string) => void;
 }
 

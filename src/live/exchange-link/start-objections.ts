@@ -88,13 +88,14 @@ export class StartObjections {
 
   /** @returns the desks on this machine that have claimed one of the contracts before */
   #claim(account: CheckedAccount): OtherDesk[] {
-    const { name: desk, folder, takesOver, log } = this.#options;
+    const { name: desk, folder, takesOver, hasSecondHost, log } = this.#options;
     // Without an id, two accounts at one broker could not be told apart.
     if (account.facts.account === "" || this.#isReleased) return [];
     try {
       const claim = new ContractClaim(account, { desk, folder, market: this.#market ?? "" });
       this.#claims.push(claim);
-      return claim.rivals().filter(({ name }) => takesOver !== true || name !== desk);
+      const expectsNamesake = takesOver === true || hasSecondHost === true;
+      return claim.rivals().filter(({ name }) => !expectsNamesake || name !== desk);
     } catch (error) {
       log(`other desks on this machine will see this one only by its orders: ${errorMessage(error)}`);
       return [];
