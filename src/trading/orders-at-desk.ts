@@ -2,10 +2,20 @@ import { lotsOf, marketSavedAs, ticksOf } from "../agents/strategy/plain-numbers
 import type { Lots, Ticks } from "../core/units.ts";
 import { isTriggered, isWaitingLimit } from "../desk/model/contingent-order.ts";
 import { isHaltByPerson } from "../desk/monitor/kill-sources.ts";
-import type { Kill } from "../desk/monitor/kill-switch.ts";
+import type { Kill, KillSwitch } from "../desk/monitor/kill-switch.ts";
 import type { Holder } from "../desk/order-path/closing-orders.ts";
+import type { OrderPath } from "../desk/order-path/order-path.ts";
 import { Side, type SideName } from "../model/side.ts";
-import type { Desk } from "./desk.ts";
+import type { DeskAgents } from "./agents/desk-agents.ts";
+import type { DeskOptions } from "./desk-options.ts";
+
+/** The parts of a desk that know of waiting orders. */
+interface Desk {
+  readonly options: DeskOptions;
+  readonly path: OrderPath;
+  readonly kill: KillSwitch;
+  readonly agents: DeskAgents;
+}
 
 /** An agent's order that no venue has just now, and that is no exit of an open position. */
 export interface OrderAtDesk {
