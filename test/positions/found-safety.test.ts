@@ -60,7 +60,7 @@ test("a close that is asked for during a halt waits, is listed, and goes after t
   const stage = holding(0.3).kill("halt").run(1);
   stage.call("ann", (agent, market) => agent.close(market));
   expect(waitingOf(stage.run(3).desk).map(waitingText)).toEqual([
-    "ann-1 waits to sell 0.3000 ETHUSDT, and the desk tries again",
+    "ann-1 waits to sell 0.3000 ETHUSDT, and the desk sends it when you resume",
   ]);
   expect(stage.kill("release").run(3).account.lots).toBe(0);
 });
