@@ -1,5 +1,6 @@
 // What a backtest takes, and what it gives.
 import type { AgentAccount } from "../agents/agent-account.ts";
+import type { LimitTexts } from "../desk/model/limits.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
 import type { ComputedTables } from "./host/backtest-tables.ts";
 import type { BacktestCounts } from "./results/describe-backtest.ts";
@@ -29,6 +30,8 @@ export interface BacktestOptions extends StageOptions {
 
 export interface BacktestRecord extends TrackRecord {
   readonly counts: BacktestCounts;
+  /** The loss limits that `paper` and `live` would add to the stated ones. They did not hold in this run. */
+  readonly defaultLimits: LimitTexts;
   readonly instruments: readonly InstrumentSummary[];
   /** If the strategy declares any. */
   readonly advisers?: readonly AdviserSummary[];

@@ -18,8 +18,15 @@ import { compareLayers, LAYERS, type LayerRow, layersFinding } from "./layers/co
 import { type Checkpoint, OrderTape } from "./orders/order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
 import type { BacktestSettings } from "./settings.ts";
-import { unrecordedModelOf } from "./model-calls/paid-calls.ts";
-import { liveLimitFindings, orderRateFindings } from "./orders/live-limits.ts";
+import { unrecordedPayeeOf, unrecordedModelOf } from "./model-calls/paid-calls.ts";
+import { orderRateFindings } from "./orders/order-rate-findings.ts";
+import {
+  LIVE_LIMITS,
+  mayMeetDefaultLimits,
+  refuseRerun,
+  type RerunUnder,
+  tryDefaultLimits,
+} from "./checks/default-limits.ts";
 import type { OutsideTest } from "./checks/outside-tests.ts";
 import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
@@ -132,6 +139,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
     hasAnswers: ofServices(answers).length > 0,
   };
   const checks = isChecked ? [...checksOf(subject), ...harderMarketChecks(subject), ...memberChecks(subject)] : [];
+  if (mayMeetDefaultLimits(record)) {
+    const payee = isChecked ? unrecordedModelOf(file) : unrecordedPayeeOf(file);
+    const rerunUnder: RerunUnder = (limits) =>
+      payee === undefined ? freeRerun({ limits: { ...settings.limits, ...limits } }) : refuseRerun(payee);
+    checks.unshift({ name: LIVE_LIMITS, run: () => tryDefaultLimits(record, rerunUnder) });
+  }
   if (isCompared) checks.unshift(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
   const outcomes = new Map<Check, CheckOutcome>(checks.map((check) => [check, { finding: pendingFinding(check) }]));
   const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, paid)];
@@ -207,10 +220,10 @@ function withOutcomes(
     record: {
       ...record,
       ...(members && { members }),
+      limited: all.find(({ limited }) => limited !== undefined)?.limited,
       findings: [
         ...orderRateFindings(record),
         ...(record.findings ?? []),
-        ...liveLimitFindings(record),
         ...findings.filter(({ check }) => check === LAYERS),
         ...withOutsideTests([...findings.filter(({ check }) => check !== LAYERS), ...settled], outsideTests),
         ...serviceFindings(answers),

@@ -62,12 +62,13 @@ function Headline({ summary }: { summary: ResultSummary }): ReactNode {
         )}
       </div>
       <dl>
-        {figures.map(({ name, value, held, remark }) => (
+        {figures.map(({ name, value, limited, held, remark }) => (
           <div key={name}>
             <dt className="muted">{name}</dt>
             <dd>
               <b className="figure">{withTrueMinus(value)}</b>
               <small>{withTrueMinus(remark)}</small>
+              {limited !== undefined && <p>With the desk's limits {withTrueMinus(limited)}</p>}
               {held !== undefined && <p>Buy and hold {withTrueMinus(held)}</p>}
             </dd>
           </div>

@@ -31,12 +31,15 @@ def page(title: str, parts: Iterable[str], findings: pd.DataFrame, report: Path)
 
 def overview_text(overview: Mapping[str, Any], tables: Iterable[str], report: Path) -> str:
     """The engine's summary of a result, as a terminal has it."""
-    rows = {each["name"]: (each["value"], each.get("held", "")) for each in overview["figures"]}
+    columns = {"value": "Strategy", "limited": "With limits", "held": "Buy and hold"}
+    if not any("limited" in each for each in overview["figures"]):
+        del columns["limited"]
+    rows = {each["name"]: [each.get(field, "") for field in columns] for each in overview["figures"]}
     shown, _ = _shown_and_folded(overview)
     lines = [
         *_labels(overview),
         f"Verdict: {overview['verdict']['text']} ({overview['verdict']['remark']})",
-        pd.DataFrame.from_dict(rows, orient="index", columns=["Strategy", "Buy and hold"]).to_string(),
+        pd.DataFrame.from_dict(rows, orient="index", columns=list(columns.values())).to_string(),
         *shown["sentence"],
         *tables,
         f"Report: {report}",
@@ -48,8 +51,9 @@ def overview_page(overview: Mapping[str, Any], tables: Iterable[str], report: Pa
     """The engine's summary of a result, and then the tables."""
     verdict = overview["verdict"]
     colour = _COLOURS.get(verdict["level"], "inherit")
+    beside = {"limited": "with the desk's limits", "held": "buy and hold"}
     tiles = [
-        (each["name"], each["value"], f"buy and hold {each['held']}" if "held" in each else "")
+        (each["name"], each["value"], "\n".join(f"{label} {each[key]}" for key, label in beside.items() if key in each))
         for each in overview["figures"]
     ]
     points = overview["curve"]
@@ -136,7 +140,7 @@ def _tiles(rows: Iterable[tuple[str, str, str]]) -> str:
     """Each row has a label, a value and a remark."""
     cells = [
         f'<div><div style="opacity:.7">{escape(label)}</div><div style="font-size:1.35em">{escape(value)}</div>'
-        f'<div style="opacity:.7;font-size:.85em">{escape(remark)}</div></div>'
+        f'<div style="opacity:.7;font-size:.85em;white-space:pre-line">{escape(remark)}</div></div>'
         for label, value, remark in rows
     ]
     return f'<div style="display:flex;flex-wrap:wrap;gap:6px 32px;margin:8px 0">{"".join(cells)}</div>'

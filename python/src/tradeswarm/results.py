@@ -48,6 +48,15 @@ class BacktestResult:
         return figures.set_axis(_snake(figures.index))
 
     @property
+    def with_default_limits(self) -> "pd.Series[Any] | None":
+        """`performance` in a rerun under the default loss limits of paper and live. None if they change nothing."""
+        rerun = self.summary.get("withDefaultLimits")
+        if rerun is None:
+            return None
+        figures = pd.Series(rerun["performance"], dtype=object)
+        return figures.set_axis(_snake(figures.index))
+
+    @property
     def members(self) -> pd.DataFrame:
         """A row for each member of a swarm. The `without_` columns describe the swarm with that weight at 0."""
         rows = [_member(each) for each in self.summary.get("members", [])]
@@ -181,10 +190,12 @@ class SweepResult:
 
     def _headline(self) -> dict[str, str]:
         overview, walk = self.best.overview, self.summary["walkForward"]
+        limited = self.best.with_default_limits
         return {
             **({} if overview is None else {"Verdict": overview["verdict"]["text"]}),
             **({"Sharpe, walked forward": display.figure(walk["sharpe"], ".2f")} if walk else {}),
             "Best return": display.figure(self.best.performance["total_return"], "+.1%"),
+            **({} if limited is None else {"With the desk's limits": display.figure(limited["total_return"], "+.1%")}),
             "Buy and hold": display.figure(self.best.benchmark.get("total_return"), "+.1%"),
         }
 
@@ -249,7 +260,9 @@ def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object], respell: 
     variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
     varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
     of_best = {name: summary[name] for name in ("findings", "benchmarkPerformance", "tradeGroups")}
-    of_best |= {name: summary[name] for name in ("members", "maker", "advisers") if name in summary}
+    of_best |= {
+        name: summary[name] for name in ("withDefaultLimits", "members", "maker", "advisers") if name in summary
+    }
     return SweepResult(
         parameters={**fixed, **summary["best"]["parameters"]},
         best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}, respell),

@@ -1,4 +1,4 @@
-import type { Finding, MemberTrack } from "../../runs/performance/track-record.ts";
+import type { Finding, LimitedRerun, MemberTrack } from "../../runs/performance/track-record.ts";
 import type { LayerRow } from "../layers/compare-layers.ts";
 
 const UNFINISHED = "did not run to its end.";
@@ -13,6 +13,7 @@ export interface Check {
 }
 
 export interface CheckOutcome {
+  readonly limited?: LimitedRerun | undefined;
   readonly finding?: Finding | undefined;
   readonly harderMarket?: HarderMarket;
   /** The figures of the swarm without the check's member. */

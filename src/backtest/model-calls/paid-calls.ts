@@ -55,8 +55,17 @@ export function checkCostConfirmed({ file, inputs, runs, isConfirmed, option }: 
 
 /** The client of a language model whose answers a backtest does not record, so that each of its checks would pay anew. */
 export function unrecordedModelOf(file: string | undefined): string | undefined {
+  return importsInPython(file, MODEL_CLIENTS).at(0);
+}
+
+/** The same, or else a web client, behind which there may be a model. */
+export function unrecordedPayeeOf(file: string | undefined): string | undefined {
+  return unrecordedModelOf(file) ?? importsInPython(file, WEB_CLIENTS).at(0);
+}
+
+function importsInPython(file: string | undefined, names: RegExp): string[] {
   const inPython = callersOf(file).filter((caller) => caller.file !== undefined && isPythonFile(caller.file));
-  return inPython.flatMap((caller) => importsOf(caller.file, MODEL_CLIENTS)).at(0);
+  return inPython.flatMap((caller) => importsOf(caller.file, names));
 }
 
 /** Whether a strategy's own code may call a model or the web, which no run can hold back. */

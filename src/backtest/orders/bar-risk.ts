@@ -20,6 +20,7 @@ import type { RiskDecision } from "../../desk/risk/risk-engine.ts";
 import { RiskEngine } from "../../desk/risk/risk-engine.ts";
 import { sizedLots } from "../../desk/risk/sizing/sized-lots.ts";
 import type { Instrument } from "../../model/instrument.ts";
+import type { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { BarFill, BarOrder, FillRules } from "../bars/bar-order.ts";
 import { signOf, takerTicks } from "../bars/bar-order.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
@@ -45,6 +46,7 @@ export class BarRisk {
   readonly #engine: RiskEngine;
   readonly #account: MarginAccount;
   readonly #ticker: Ticker;
+  readonly #recorder: Pick<TrackRecorder, "markOrder">;
   readonly #limits: Limits;
   /** Shared by all markets; undefined without such limits. */
   readonly #sums: SummedLimits | undefined;
@@ -65,12 +67,14 @@ export class BarRisk {
       ticker,
       cashElsewhere,
       originMs,
+      recorder,
     }: Pick<BacktestSettings, "limits"> & {
       readonly currency: string;
       readonly ticker: Ticker;
       readonly cashElsewhere: number;
       /** Time 0 of the ticker's clock. */
       readonly originMs: number;
+      readonly recorder: Pick<TrackRecorder, "markOrder">;
     },
     sibling?: BarRisk,
   ) {
@@ -108,6 +112,7 @@ export class BarRisk {
     this.#engine = new RiskEngine(desk, { checks });
     this.#account = account;
     this.#ticker = ticker;
+    this.#recorder = recorder;
   }
 
   get desk(): RiskEngine["desk"] {
@@ -146,7 +151,7 @@ export class BarRisk {
   mark(markTicks: Ticks): "dailyLoss" | "drawdown" | undefined {
     const { desk } = this.#engine;
     const { portfolio } = desk.scopes;
-    desk.equity.update(portfolio.number, this.#account.equityAt(markTicks) * this.#account.rate + this.elsewhereUnits);
+    desk.equity.update(portfolio.number, this.#equityAt(markTicks));
     if (!this.hasLossLimits) return undefined;
     if (isLossReached(desk, portfolio, "drawdown")) return "drawdown";
     return isLossReached(desk, portfolio, "dailyLoss") ? "dailyLoss" : undefined;
@@ -274,6 +279,7 @@ export class BarRisk {
     const engine = this.#engine;
     const intent = this.#intentOf(order, leg, qtyLots, marketTicks, nowNs);
     const { side, reduceOnly } = intent;
+    this.#recorder.markOrder(this.#ticker.nowMs, this.#equityAt(marketTicks) / this.#scale);
     const decision = engine.decide(intent, nowNs, engine.desk.exposure.working(AGENT, 0, side), order.filledLots);
     if (decision.kind === "denied") return decision;
     if (order.reservation !== undefined) engine.reservations.settle(decision.order, "replaced");
@@ -309,10 +315,12 @@ export class BarRisk {
     reference.bidTicks = reference.askTicks = this.#seen(marketTicks);
     valuation.setRate(listing.markets[0].listed.quoteAsset, this.#account.rate);
     reference.volatilityMillionths = this.#ticker.volatilityMillionths ?? reference.volatilityMillionths;
-    equity.update(
-      scopes.portfolio.number,
-      this.#account.equityAt(marketTicks) * this.#account.rate + this.elsewhereUnits,
-    );
+    equity.update(scopes.portfolio.number, this.#equityAt(marketTicks));
+  }
+
+  /** Of all venues, in the account's currency. */
+  #equityAt(priceTicks: Ticks): Units {
+    return this.#account.equityAt(priceTicks) * this.#account.rate + this.elsewhereUnits;
   }
 
   /** The checks know only prices above 0. They see a market below it as far above, and other prices at their distance from it. */

@@ -43,6 +43,8 @@ export interface SwarmPlan {
   readonly sharesImpact: boolean;
   /** What has become of the fields that the swarm sets for its desk. */
   readonly deskFindings: Honoured["findings"];
+  /** The loss limits that a desk would add for the sum. */
+  readonly defaultLimits: LimitTexts;
 }
 
 /** @param options of a backtest whose agent is a swarm @throws {UserError} */
@@ -55,7 +57,11 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const loaded = swarmOf(options.agent);
   assert(loaded !== undefined, "the agent is a swarm");
   const settings = settingsOf(options);
-  const { swarm, limits, findings } = honouredInSwarm(withChanges(loaded.swarm, settings), loaded, settings);
+  const { swarm, limits, defaultLimits, findings } = honouredInSwarm(
+    withChanges(loaded.swarm, settings),
+    loaded,
+    settings,
+  );
   const weights = swarm.members.map(({ weight }) => weight);
   const allWeights = weights.reduce((sum, weight) => sum + weight, 0);
   const shares = startingShares(settings.cash, weights);
@@ -99,7 +105,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
     return { name, weight: weight / allWeights, cash: shares[at], options: withTrader(own, settings.traders?.[name]) };
   });
   const isInStep = watchesSum || sharesImpact;
-  return { swarm, settings, members, limitsOfSum, isInStep, sharesImpact, deskFindings: findings };
+  return { swarm, settings, members, limitsOfSum, isInStep, sharesImpact, deskFindings: findings, defaultLimits };
 }
 
 /** It takes the bars of all instruments, and does nothing. */

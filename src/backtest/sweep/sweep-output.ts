@@ -22,6 +22,8 @@ export interface SweepSummary extends Pick<
   /** Set if the prices are made up: one sentence on how. */
   readonly madeUp?: string;
   readonly best: Row;
+  /** The best variant under the default loss limits of `paper` and `live`, where they would change its result. */
+  readonly withDefaultLimits?: ResultFigures["withDefaultLimits"];
   /** Where all variants start, if a warm-up has moved that. A backtest with this `from` repeats any of them. */
   readonly from?: string;
   readonly benchmarkPerformance: ResultFigures["benchmarkPerformance"];
@@ -68,6 +70,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
   return {
     ...(sweep.best.madeUp !== undefined && { madeUp: sweep.best.madeUp }),
     best: variants[0],
+    ...(sweep.results.withDefaultLimits && { withDefaultLimits: sweep.results.withDefaultLimits }),
     ...(sweep.start && { from: sweep.start.from }),
     benchmarkPerformance: sweep.results.benchmarkPerformance,
     tradeGroups: sweep.results.tradeGroups,

@@ -32,6 +32,7 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
   const profitable = variants.filter(({ performance }) => (performance.totalReturn ?? 0) > 0).length;
   return [
     [`Best ${title}`, text(variants[0].score), parametersText(variants[0].parameters)],
+    ...limitedRows(sweep),
     [
       `Median ${title}`,
       text(
@@ -62,6 +63,13 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
     ],
     ...(sweep.shortCut === undefined ? [] : [wholeRunsRow(sweep.shortCut)]),
   ];
+}
+
+function limitedRows({ results: { performance, withDefaultLimits } }: JudgedSweep): string[][] {
+  if (withDefaultLimits === undefined) return [];
+  const gain = FIGURES.totalReturn.text;
+  const remark = `the best's ${gain(performance.totalReturn)} under a desk's default loss limits`;
+  return [["With limits", gain(withDefaultLimits.performance.totalReturn), remark]];
 }
 
 /** A header, then the best variants; without parameters, the seeds. */

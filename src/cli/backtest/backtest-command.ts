@@ -37,6 +37,7 @@ import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepByVerdict } from "./step-by-verdict.ts";
 import { type Check, pendingFinding } from "../../backtest/checks/check.ts";
+import { mayMeetDefaultLimits } from "../../backtest/checks/default-limits.ts";
 import { Interrupted } from "../../backtest/engine/interruption.ts";
 import { LUCK } from "../../backtest/luck/luck.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";
@@ -163,7 +164,8 @@ export async function backtestCommand(
     const { stored, ctrlC } = kept ?? keep(checked, []);
     const { directory } = stored;
     const complete = (): Results => stored.complete(withUnfinished(checked, options));
-    let results = checks.isChecked || checks.isCompared ? complete() : stored.results;
+    let results =
+      checks.isChecked || checks.isCompared || mayMeetDefaultLimits(checked.record) ? complete() : stored.results;
 
     const { against, luck } = options;
     if (advice !== undefined && against !== undefined) {

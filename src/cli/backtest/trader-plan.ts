@@ -1,3 +1,4 @@
+import { withoutLifted } from "../../backtest/orders/stated-desk.ts";
 import { parse } from "node:path";
 import { historyStamp } from "../../agents/ai/history.ts";
 import { knownCostMicroUsd, tokensOf } from "../../agents/ai/prices.ts";
@@ -73,14 +74,11 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
   const inputs = await loadCandles(sources);
   const series = tradedSeries(inputs);
   const intervalMs = traderBarMs(first.settings, series, given.intervalMs);
-  const limits = Object.entries({ ...first.limits, ...given.limits }).filter(
-    ([name, value]) => value !== "none" || !(name in first.limits),
-  );
   const settings = {
     ...given,
     intervalMs,
     cash: flags.cash === undefined ? (first.cash ?? given.cash) : given.cash,
-    limits: Object.fromEntries(limits),
+    limits: { ...first.limits, ...given.limits },
   };
   const entrants = read.map((own) =>
     entrantOf({ ...own, longOnly: first.longOnly, leftOut: first.leftOut }, { inputs, settings, flags }),
@@ -107,7 +105,7 @@ export function entrantOf(read: ReadTrader, { inputs, settings, flags }: Arena):
   const { name, label, isAnonymised, settings: own } = read;
   const { intervalMs } = settings;
   const series = tradedSeries(inputs);
-  const limits = Object.entries(settings.limits);
+  const limits = Object.entries(withoutLifted(settings.limits));
   const { settings: fitted, changes } = fitTrader(withColumns(own, inputs), series, intervalMs);
   const longOnly = fitted.symbols.filter((symbol) => read.longOnly.some((each) => pairKey(each) === pairKey(symbol)));
   const trader = { name, settings: fitted, isAnonymised, ...(longOnly.length > 0 && { longOnly }) };

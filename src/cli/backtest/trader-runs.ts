@@ -2,8 +2,9 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
 import { UserError } from "../../core/errors.ts";
-import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
+import { checkCostConfirmed, ownServicesOf, unrecordedPayeeOf } from "../../backtest/model-calls/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
+import { refuseRerun, tryDefaultLimits, withLimitsOutcome } from "../../backtest/checks/default-limits.ts";
 import { CappedModel } from "../../backtest/model-calls/capped-model.ts";
 import { ModelStop } from "../../backtest/model-calls/model-stop.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
@@ -86,7 +87,7 @@ export class TraderRuns {
           this.#log(this.#stopText(runs.length));
           return { runs, stop: end };
         }
-        runs.push(end);
+        runs.push(await this.#withDefaultLimits(entrant, end));
       }
       return { runs };
     });
@@ -127,6 +128,24 @@ export class TraderRuns {
         onProgress: (done, total) => this.#bar.update(done / total, `${done} of ${total} runs`),
       }),
     );
+  }
+
+  /** Under other limits a trader asks other questions, so only the stand-in, which costs nothing, is run again. */
+  async #withDefaultLimits(entrant: Entrant, run: TraderRun): Promise<TraderRun> {
+    const { inputs, settings, sources, paysAdvisers } = this.#plan;
+    const outcome = await tryDefaultLimits(run.record, async (limits) => {
+      const asksService = ownServicesOf(inputs).length > 0;
+      if (isPaid(entrant) || paysAdvisers === true || asksService) refuseRerun("a model");
+      const payee = settings.traders && unrecordedPayeeOf(sources.agent);
+      if (payee !== undefined) refuseRerun(payee);
+      const job = {
+        inputs: { ...inputs, agent: await this.#freshAgent() },
+        settings: { ...settings, limits: { ...settings.limits, ...limits } },
+        model: this.#model,
+      };
+      return (await runTrader(entrant.trader, job)).record;
+    });
+    return { ...run, record: withLimitsOutcome(run.record, outcome) };
   }
 
   async #paying<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -45,7 +45,7 @@ function showStoredReport(run: string, kind: RunKind, { json }: ReportOptions): 
     throw new UserError(`${run} is ${kind.noun}, and has no report. ${adviceWithoutReport(kind)}`, {
       exitCode: ExitCode.inconclusive,
     });
-  const { detail = "", problem, performance = {} } = kind.describe?.(run) ?? {};
+  const { detail = "", problem, performance = {}, limited = {} } = kind.describe?.(run) ?? {};
   if (problem !== undefined) terminal.log(`warning: ${printable(problem)}`);
   if (json === true) {
     const { resultFile } = kind;
@@ -55,7 +55,9 @@ function showStoredReport(run: string, kind: RunKind, { json }: ReportOptions): 
   }
   const figures = FIGURES.flatMap(([field, label, text]) => {
     const value = performance[field];
-    return typeof value === "number" ? [[label, text(value)]] : [];
+    if (typeof value !== "number") return [];
+    const other = limited[field];
+    return [[label, text(value) + (typeof other === "number" ? `, with the desk's limits ${text(other)}` : "")]];
   });
   const summary = kind.name === "backtest" ? storedResult(run)?.summary : undefined;
   if (summary !== undefined) terminal.out(unfoldedText(summary, kind.name));

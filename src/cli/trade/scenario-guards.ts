@@ -1,14 +1,13 @@
 // A scenario's desk is guarded as the desk of a strategy's file is: by its files' own fields, and by the default limits.
 import { isDeepStrictEqual } from "node:util";
 import { UserError } from "../../core/errors.ts";
-import { LOSS_LIMITS } from "../../desk/model/limits.ts";
+import { defaultShare, LOSS_LIMITS } from "../../desk/model/limits.ts";
 import type { KeptTerms } from "../../live/desk/kept-terms.ts";
 import { type FileDesk, withFileDesks } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
 import type { DeskSpec, LimitSpec } from "../../world/scenario/desk-schema.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { DeskTerms, Terms } from "./desk-terms.ts";
-import { defaultShare } from "./strategy-limits.ts";
 
 type Guards = NonNullable<DeskTerms["guards"]>;
 

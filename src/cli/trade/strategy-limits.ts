@@ -1,6 +1,14 @@
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { LIMITS, type LimitTexts, LOSS_LIMITS, type LossKind, withSharesNamed } from "../../desk/model/limits.ts";
+import {
+  defaultLossLimits,
+  defaultShare,
+  LIMITS,
+  type LimitTexts,
+  LOSS_LIMITS,
+  type LossKind,
+  withSharesNamed,
+} from "../../desk/model/limits.ts";
 import { pairs } from "../backtest/backtest-options.ts";
 import { stricter } from "../../runs/inputs/swarm-limits.ts";
 import type { ExistingDesk } from "./desk-currency.ts";
@@ -25,10 +33,11 @@ export function limitsOf(
   terms: ExistingDesk["terms"],
 ): ChosenLimits {
   const given = givenLimits(flags);
+  const defaults = defaultLossLimits(given);
   const losses: Record<string, unknown> = {};
   const switches: string[] = [];
   for (const loss of Object.values(LOSS_LIMITS)) {
-    if (loss.money in given || loss.share in given) continue;
+    if (!(loss.share in defaults)) continue;
     const standing = standingLimits(loss, flags.cash, terms);
     Object.assign(losses, standing);
     if (loss.money in standing) switches.push(`--limit ${loss.money}=${loss.defaultPercent}%`);
@@ -73,10 +82,6 @@ function standingLimits(loss: LossLimit, cash: number, terms: ExistingDesk["term
     limits[money] = wasDefault ? usualAmount : stricter(money, lossLimits[money], usualAmount);
   }
   return Object.keys(limits).length > 0 ? limits : { [money]: usualAmount };
-}
-
-export function defaultShare({ defaultPercent }: LossLimit): string {
-  return `${defaultPercent}%`;
 }
 
 function defaultAmount({ defaultPercent }: LossLimit, cash: number): number {

@@ -91,6 +91,16 @@ export type LossKind = keyof typeof LOSS_LIMITS;
 export const LOSS_KINDS: readonly LossKind[] = ["dailyLoss", "drawdown"];
 export const LOSS_NAMES: readonly string[] = Object.values(LOSS_LIMITS).flatMap(({ money, share }) => [money, share]);
 
+export function defaultShare({ defaultPercent }: (typeof LOSS_LIMITS)[LossKind]): string {
+  return `${defaultPercent}%`;
+}
+
+/** The loss limits that a new desk has besides the stated ones. A stated limit replaces its default, also as `none`. */
+export function defaultLossLimits(stated: LimitTexts): LimitTexts {
+  const unstated = Object.values(LOSS_LIMITS).filter(({ money, share }) => !(money in stated || share in stated));
+  return Object.fromEntries(unstated.map((loss) => [loss.share, defaultShare(loss)]));
+}
+
 /** Reads `drawdownMax=25%` as `drawdownShareMax=25%`, and likewise the daily loss. */
 export function withSharesNamed<Value>(given: Readonly<Record<string, Value>>): Record<string, Value> {
   const entries = Object.entries(given).map(([name, value]) => {

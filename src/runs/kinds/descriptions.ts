@@ -9,6 +9,8 @@ export interface RunDescription {
   /** Its data, seed, parameters or verdict. */
   readonly detail: string;
   readonly performance?: Readonly<Record<string, unknown>>;
+  /** The same figures under the default loss limits of a desk, where they would change the result. */
+  readonly limited?: Readonly<Record<string, unknown>> | undefined;
   /** Given where the files say more than the kind does: whether desks traded on paper or live. */
   readonly label?: KindLabel;
   readonly problem?: string | undefined;
@@ -26,7 +28,11 @@ const BACKTEST = z.object({
   data: z.array(z.object({ name: z.string() })),
   settings: z.object({ parameters: values }),
 });
-const SWEEP = z.object({ runs: z.number(), best: z.object({ parameters: values, performance: values }) });
+const SWEEP = z.object({
+  runs: z.number(),
+  best: z.object({ parameters: values, performance: values }),
+  withDefaultLimits: z.object({ performance: values }).optional(),
+});
 const MANIFEST = z.object({ scenario: z.object({ seed: z.number() }) });
 const SUMMARY = z.object({
   name: z.string(),
@@ -55,8 +61,12 @@ export function describeBacktest(folder: string): RunDescription {
 }
 
 export function describeSweep(folder: string): RunDescription {
-  const { runs, best } = readRunJson(folder, "sweep.json", SWEEP);
-  return { detail: `best of ${runs} runs: ${pairs(best.parameters).join(" ")}`, performance: best.performance };
+  const { runs, best, withDefaultLimits } = readRunJson(folder, "sweep.json", SWEEP);
+  return {
+    detail: `best of ${runs} runs: ${pairs(best.parameters).join(" ")}`,
+    performance: best.performance,
+    limited: withDefaultLimits?.performance,
+  };
 }
 
 export function describeWalkForward(folder: string): RunDescription {

@@ -9,6 +9,8 @@ import type { Results } from "./results.ts";
 export interface Figure {
   readonly name: string;
   readonly value: string;
+  /** The same figure of a rerun under the default loss limits of a desk, where they would change the result. */
+  readonly limited?: string;
   /** The same figure of buying and holding, where it has one. */
   readonly held?: string;
   /** May be empty. */
@@ -17,6 +19,14 @@ export interface Figure {
 
 /** The figures with which every view of a result begins. The record's hedged pairs must be joined. */
 export function headlineFigures(results: Results): Figure[] {
+  const ofRerun = results.record.limited?.figures ?? [];
+  return ownFigures(results).map((figure) => {
+    const limited = ofRerun.find(({ name }) => name === figure.name)?.value;
+    return limited === undefined ? figure : { ...figure, limited };
+  });
+}
+
+function ownFigures(results: Results): Figure[] {
   if (results.maker !== undefined)
     return [...equityFigures(results), ...makerFigures(results.maker, results.record.currency)];
   return [...equityFigures(results), ...tradeFigures(results), costFigure(results)];

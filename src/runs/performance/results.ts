@@ -21,7 +21,7 @@ import { type MemberResult, membersOf } from "./member-results.ts";
 import { dailyReturns, performanceOf, periodsPerYear, excessReturns } from "./performance.ts";
 import { portfolioOf, type PortfolioResults } from "./portfolio-results.ts";
 import { estimateSharpe, sharpeError } from "./statistics/probabilistic-sharpe.ts";
-import type { Finding, TrackRecord } from "./track-record.ts";
+import type { Finding, LimitedRerun, TrackRecord } from "./track-record.ts";
 import { tradeGroupsOf, type TradeGroups } from "./trade-groups.ts";
 import { staysInvested } from "./statistics/exposure.ts";
 import { carryOf } from "./carry.ts";
@@ -39,12 +39,14 @@ export interface Results extends Evidence {
   readonly tradeGroups: TradeGroups;
   /** Of a swarm. */
   readonly members?: readonly MemberResult[] | undefined;
+  /** A rerun under the default loss limits of `paper` and `live`, where they would change the result. */
+  readonly withDefaultLimits?: Omit<LimitedRerun, "figures"> | undefined;
 }
 
 /** What the JSON of every kind of run says about its results. */
 export type ResultFigures = Pick<
   Results,
-  "performance" | "benchmarkPerformance" | "tradeGroups" | "members" | "carry" | "maker"
+  "performance" | "withDefaultLimits" | "benchmarkPerformance" | "tradeGroups" | "members" | "carry" | "maker"
 >;
 
 export interface ChecklistItem {
@@ -93,6 +95,7 @@ export function resultsOf(record: TrackRecord): Results {
   };
   const margin = estimate === null ? NaN : 1.96 * sharpeError(estimate) * Math.sqrt(periodsPerYear(record));
   const { sharpe } = performance;
+  const { limited } = record;
   return {
     ...evidence,
     record,
@@ -102,11 +105,13 @@ export function resultsOf(record: TrackRecord): Results {
     portfolio: portfolioOf(record),
     tradeGroups: tradeGroupsOf(joined),
     members: membersOf(joined),
+    withDefaultLimits: limited && { limits: limited.limits, performance: limited.performance, costs: limited.costs },
   };
 }
 
 export function resultFigures({
   performance,
+  withDefaultLimits,
   benchmarkPerformance,
   tradeGroups,
   members,
@@ -115,6 +120,7 @@ export function resultFigures({
 }: ResultFigures): ResultFigures {
   return {
     performance,
+    ...(withDefaultLimits && { withDefaultLimits }),
     benchmarkPerformance,
     tradeGroups,
     ...(members && { members }),

@@ -1,5 +1,9 @@
 import type { ReportTable } from "../report/table.ts";
 import type { CalendarOptions } from "./calendar.ts";
+import type { LimitTimes } from "./default-limit-watch.ts";
+import type { Figure } from "./headline-figures.ts";
+import type { Performance } from "./performance.ts";
+import type { LimitTexts } from "../../desk/model/limits.ts";
 import type { PlotColumns } from "./plot-columns.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
@@ -18,6 +22,7 @@ export interface TrackRecord extends TrackSetup, TrackDetails {
   /** The five deepest, measured over every mark. */
   readonly drawdowns: readonly Drawdown[];
   readonly longestDrawdownMs: number;
+  readonly defaultLimitsMs?: LimitTimes | undefined;
   /** The benchmark's deepest drawdown, over the same marks. */
   readonly benchmarkDrawdown?: number | undefined;
   readonly fills: readonly TrackFill[];
@@ -84,6 +89,18 @@ export interface TrackDetails {
   readonly limitsBroken?: number | undefined;
   /** The variants tried on the same data, including this one. See `countTrials`. */
   readonly trials?: Trials | undefined;
+  /** Set where the default loss limits of a desk would change a backtest's result. */
+  readonly limited?: LimitedRerun | undefined;
+}
+
+/** The same backtest under the default loss limits of `paper` and `live`. */
+export interface LimitedRerun {
+  /** The defaults that held in it, besides the stated limits. */
+  readonly limits: LimitTexts;
+  readonly performance: Performance;
+  readonly costs: Costs;
+  /** Its headline figures, as text. */
+  readonly figures: readonly Figure[];
 }
 
 /** One member of a swarm. Money that was moved to or from it is no profit. */

@@ -69,7 +69,7 @@ const BY_WEIGHT = [
   "note best trades",
   "warning *",
   "not checked *",
-  // These concern how it would run, and leave the profit as it is.
+  // These concern how it would run on a desk.
   "warning warm-up",
   "warning live limits",
   "warning order rate",

@@ -67,9 +67,13 @@ function articleOf(byLeg: Results): PanelArticle {
   };
 }
 
-function tileHtml({ name, value, held, remark }: Figure, isColoured: boolean): string {
+function tileHtml({ name, value, limited, held, remark }: Figure, isColoured: boolean): string {
   const tone = isColoured && /[1-9]/.test(value) ? ` class="${value.startsWith("+") ? "gain" : "loss"}"` : "";
-  const lines = [...(held === undefined ? [] : [`buy and hold <b>${held}</b>`]), ...remark.split("; ").map(escape)];
+  const lines = [
+    ...(limited === undefined ? [] : [`with the desk's limits <b>${limited}</b>`]),
+    ...(held === undefined ? [] : [`buy and hold <b>${held}</b>`]),
+    ...remark.split("; ").map(escape),
+  ];
   return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${lines.join("<br>")}</span></div>`;
 }
 

@@ -16,6 +16,9 @@ import { portfolioRows } from "./portfolio-panels.ts";
 const COLUMNS = 80;
 const NAME_COLUMNS = 14;
 const VALUE_COLUMNS = 13;
+/** With a column for the rerun under limits, the values must be narrower to leave the remarks their room. */
+const NARROW_COLUMNS = 11;
+const LIMITED_LEGEND = '"With limits" is a rerun under the default loss limits of paper and live.';
 const CURVE_COLUMNS = 60;
 /** A doubt on many symbols can be longer than the screen. */
 const DOUBT_LINES_MAX = 8;
@@ -30,7 +33,10 @@ export function resultsText(results: Results, summary: ResultSummary = summaryOf
 function summaryLines(summary: ResultSummary, kind: string): string[] {
   const { madeUp = "", title, period, stamps, verdict, figures, curve, doubts } = summary;
   const hasHeld = figures.some(({ held }) => held !== undefined);
-  const head = { name: "", value: "Strategy", held: "Buy and hold", remark: `of ${summary.benchmark}, without costs` };
+  const hasLimited = figures.some(({ limited }) => limited !== undefined);
+  const remark = hasHeld ? `of ${summary.benchmark}, without costs` : "";
+  const head = { name: "", value: "Strategy", limited: "With limits", held: "Buy and hold", remark };
+  const rows = hasHeld || hasLimited ? [head, ...figures] : figures;
   const indent = indentFor(doubts);
   const ofDoubts = [...doubts.flatMap((doubt) => shortened(findingLines(doubt, indent))), ...foldedLines(summary)];
   return [
@@ -41,8 +47,9 @@ function summaryLines(summary: ResultSummary, kind: string): string[] {
     "",
     `Verdict: ${verdict.text} (${verdict.remark})`,
     "",
-    ...(hasHeld ? [head, ...figures] : figures).flatMap((figure) => figureLines(figure, hasHeld)),
+    ...rows.flatMap((figure) => figureLines(figure, { hasHeld, hasLimited })),
     ...curveLines(curve),
+    ...(hasLimited ? [`  ${LIMITED_LEGEND}`] : []),
     ...(ofDoubts.length > 0 ? ["", ...ofDoubts] : []),
   ];
 }
@@ -89,7 +96,7 @@ function curveLines({ timeMs, equity, held }: SummaryCurve): string[] {
 function tableLines(byLeg: Results): string[] {
   const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
   const { record, carry, maker, members, portfolio } = results;
-  const rowLines = ([name, value, remark]: FigureRow): string[] => figureLines({ name, value, remark }, false);
+  const rowLines = ([name, value, remark]: FigureRow): string[] => figureLines({ name, value, remark });
   const rows: FigureRow[] = portfolioRows(portfolio).filter(([name]) => carry === undefined || name !== "Instruments");
   if (record.interest !== undefined) {
     const remark = `${amountText(100 * (record.cashRate ?? 0))}% a year on cash, included in the net return`;
@@ -123,9 +130,14 @@ export function screenText(lines: readonly string[]): string {
 }
 
 /** A remark that is too long goes on in further lines, from one of its semicolons if it has any. */
-function figureLines({ name, value, held = "", remark }: Figure, hasHeld: boolean): string[] {
-  const ofHeld = hasHeld ? ` ${held.padStart(VALUE_COLUMNS)}` : "";
-  const start = `  ${name.padEnd(NAME_COLUMNS)}${value.padStart(VALUE_COLUMNS)}${ofHeld}   `;
+function figureLines(
+  { name, value, limited = "", held = "", remark }: Figure,
+  { hasHeld = false, hasLimited = false } = {},
+): string[] {
+  const cells = hasLimited
+    ? [value.padStart(NARROW_COLUMNS), limited.padStart(NARROW_COLUMNS), held.padStart(NARROW_COLUMNS + 1)]
+    : [value.padStart(VALUE_COLUMNS), held.padStart(VALUE_COLUMNS)];
+  const start = `  ${name.padEnd(NAME_COLUMNS)}${(hasHeld ? cells : cells.slice(0, -1)).join(" ")}   `;
   const room = COLUMNS - start.length;
   const [first = "", ...rest] =
     remark.length > room ? remark.split("; ").flatMap((part) => wrap(part, room)) : [remark];

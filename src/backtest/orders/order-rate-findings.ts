@@ -1,57 +1,15 @@
-import { LOSS_LIMITS } from "../../desk/model/limits.ts";
 import { numberText, plural } from "../../runs/performance/figure-text.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
-import { ReportClock } from "../../runs/report/results/clock.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_DAY, NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
 import { paceUnder } from "../../desk/execution/quote-pace.ts";
-import { isStatedIn } from "./stated-desk.ts";
 import { limitsText, type RateSummary } from "../ticks/order-rate.ts";
 
 /** Quotes that wait in more of their seconds than this are no longer those that the strategy states. */
 const HELD_SHARE_MAX = 0.1;
 /** In less time, a ladder's first orders would pass for its rate. */
 const QUOTED_NS_MIN = 20 * NS_PER_SECOND;
-
-/** Says where the default loss limits of `paper` and `live` would have held a backtest's entries back. */
-export function liveLimitFindings(record: BacktestRecord): Finding[] {
-  // Its own limits have cut the curve short, so it does not show how much room the strategy needs.
-  if (record.counts.lossLimitsReached > 0) return [];
-  const { timeMs, equity, drawdown } = record.daily;
-  const { findings = [] } = record;
-  const drawdownPercent = LOSS_LIMITS.drawdown.defaultPercent;
-  const dailyPercent = LOSS_LIMITS.dailyLoss.defaultPercent;
-  const effects: string[] = [];
-  const options: string[] = [];
-
-  const breach = drawdown.findIndex((depth) => -depth >= drawdownPercent / 100);
-  if (breach >= 0 && !isStatedIn(findings, "drawdown")) {
-    const clock = new ReportClock(record);
-    const refusedMs = firstEntryBelowPeak(record, drawdownPercent / 100);
-    const refusal =
-      refusedMs === undefined ? "" : `; the first refused trade would be around ${clock.brief(refusedMs)}`;
-    const roomyPercent = Math.floor(-100 * record.drawdowns[0].depth) + 1;
-    effects.push(
-      `stopped new entries on ${clock.closing(timeMs[breach])} (${drawdownPercent}% below the peak${refusal})`,
-    );
-    options.push(`--limit drawdownMax=${roomyPercent < 100 ? `${roomyPercent}%` : "none"}`);
-  }
-
-  // The record has no low of each day, so a loss that was earned back before the close is missed.
-  const badDays = equity.filter((close, day) => day > 0 && close <= equity[day - 1] * (1 - dailyPercent / 100)).length;
-  if (badDays > 0 && !isStatedIn(findings, "dailyLoss")) {
-    effects.push(`paused trading on at least ${plural(badDays, "day")} (${dailyPercent}% lost in a day)`);
-    options.push("--limit dailyLossMax=none");
-  }
-
-  if (effects.length === 0) return [];
-  // A strategy that loses needs no more room.
-  const advice = netProfit(record) > 0 ? `: ${options.join(" ")} changes that` : "";
-  const sentence = `In live trading, the default loss limits would have ${effects.join(" and ")}${advice}.`;
-  return [{ check: "live limits", severity: "warning", sentence }];
-}
 
 /** Says where a venue's order limits have held quotes back, or would have held other orders back. */
 export function orderRateFindings({ orderRates = [] }: BacktestRecord): Finding[] {
@@ -90,15 +48,4 @@ function dailyRateFindings({ venue, limits, quotes, quotedNs }: RateSummary): Fi
     const sentence = `${numberText(perSecond)} quotes a second cannot last a day at ${venue}: after ${after}, its limit of ${limitsText([limit])} leaves ${numberText(steadyPerSecond)}. Raise their tolerance.`;
     return [{ check: "daily quotes", severity: "warning", sentence }];
   });
-}
-
-/** An open position may earn a breach back unharmed. This is the first trade that opens after a day that was so deep down. */
-function firstEntryBelowPeak({ daily, trades, openTrades }: TrackRecord, share: number): number | undefined {
-  const entriesMs = [...trades, ...openTrades].map(({ entryMs }) => entryMs).toSorted((a, b) => a - b);
-  let day = 0;
-  for (const entryMs of entriesMs) {
-    while (daily.timeMs[day + 1] <= entryMs) day++;
-    if (-daily.drawdown[day] >= share) return entryMs;
-  }
-  return undefined;
 }
