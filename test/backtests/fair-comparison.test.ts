@@ -139,10 +139,7 @@ test("holding has the benchmark's figures, a row for each trading day, and no wa
   expect(benchmarkPerformance.sharpe).toBeCloseTo(performance.sharpe ?? NaN, 10);
   expect(benchmarkPerformance.beta).toBeCloseTo(1, 10);
   expect(equity.map(({ tradingDay }) => tradingDay)).toEqual(["", ...data.ACME.map(({ time }) => time)]);
-  expect(findings.filter(({ severity }) => severity === "warning").map(({ check }) => check)).toEqual([
-    "live limits",
-    "length",
-  ]);
+  expect(findings.filter(({ severity }) => severity === "warning").map(({ check }) => check)).toEqual(["length"]);
 });
 
 test.each([

@@ -68,7 +68,7 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
 function limitedRows({ results: { performance, withDefaultLimits } }: JudgedSweep): string[][] {
   if (withDefaultLimits === undefined) return [];
   const gain = FIGURES.totalReturn.text;
-  const remark = `the best's ${gain(performance.totalReturn)} under a desk's default loss limits`;
+  const remark = `the best at a desk's limits, instead of ${gain(performance.totalReturn)}`;
   return [["With limits", gain(withDefaultLimits.performance.totalReturn), remark]];
 }
 

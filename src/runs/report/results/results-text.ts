@@ -17,7 +17,7 @@ const COLUMNS = 80;
 const NAME_COLUMNS = 14;
 const VALUE_COLUMNS = 13;
 /** With a column for the rerun under limits, the values must be narrower to leave the remarks their room. */
-const NARROW_COLUMNS = 11;
+const NARROW_COLUMNS = { value: 10, limited: 11, held: 12 };
 const LIMITED_LEGEND = '"With limits" is a rerun under the default loss limits of paper and live.';
 const CURVE_COLUMNS = 60;
 /** A doubt on many symbols can be longer than the screen. */
@@ -34,7 +34,7 @@ function summaryLines(summary: ResultSummary, kind: string): string[] {
   const { madeUp = "", title, period, stamps, verdict, figures, curve, doubts } = summary;
   const hasHeld = figures.some(({ held }) => held !== undefined);
   const hasLimited = figures.some(({ limited }) => limited !== undefined);
-  const remark = hasHeld ? `of ${summary.benchmark}, without costs` : "";
+  const remark = hasHeld ? `of ${summary.benchmark}, ${hasLimited ? "no" : "without"} costs` : "";
   const head = { name: "", value: "Strategy", limited: "With limits", held: "Buy and hold", remark };
   const rows = hasHeld || hasLimited ? [head, ...figures] : figures;
   const indent = indentFor(doubts);
@@ -135,7 +135,11 @@ function figureLines(
   { hasHeld = false, hasLimited = false } = {},
 ): string[] {
   const cells = hasLimited
-    ? [value.padStart(NARROW_COLUMNS), limited.padStart(NARROW_COLUMNS), held.padStart(NARROW_COLUMNS + 1)]
+    ? [
+        value.padStart(NARROW_COLUMNS.value),
+        limited.padStart(NARROW_COLUMNS.limited),
+        held.padStart(NARROW_COLUMNS.held),
+      ]
     : [value.padStart(VALUE_COLUMNS), held.padStart(VALUE_COLUMNS)];
   const start = `  ${name.padEnd(NAME_COLUMNS)}${(hasHeld ? cells : cells.slice(0, -1)).join(" ")}   `;
   const room = COLUMNS - start.length;
