@@ -1,21 +1,12 @@
 import { sum } from "../../core/statistics/descriptive.ts";
 import { ReportClock } from "../report/results/clock.ts";
 import { moneyText, numberText, percentText, plural, signed } from "./figure-text.ts";
+import type { Figure } from "./figure-types.ts";
 import type { MakerResult } from "./maker/maker-result.ts";
 import { daysOf, grossProfit, netProfit } from "./performance.ts";
 import type { Results } from "./results.ts";
 
-/** One figure of a result, as text. */
-export interface Figure {
-  readonly name: string;
-  readonly value: string;
-  /** The same figure of a rerun under the default loss limits of a desk, where they would change the result. */
-  readonly limited?: string;
-  /** The same figure of buying and holding, where it has one. */
-  readonly held?: string;
-  /** May be empty. */
-  readonly remark: string;
-}
+export type { Figure };
 
 /** The figures with which every view of a result begins. The record's hedged pairs must be joined. */
 export function headlineFigures(results: Results): Figure[] {

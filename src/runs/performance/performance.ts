@@ -10,36 +10,12 @@ import { sortino } from "./statistics/sortino.ts";
 import { volatility } from "./statistics/volatility.ts";
 import { winRate } from "./statistics/win-rate.ts";
 import { longestLosingStreak, meanLoss, meanWin } from "./statistics/wins-and-losses.ts";
+import type { Performance } from "./figure-types.ts";
 import type { TrackRecord } from "./track-record.ts";
 import { excessReturnsOf } from "./statistics/risk-free.ts";
 import { withPairsJoined } from "./hedged-trades.ts";
 
-/** The headline statistics. Rates are fractions, ratios are annualised, and null means undefined. */
-export interface Performance {
-  readonly totalReturn: number | null;
-  readonly cagr: number | null;
-  readonly volatility: number | null;
-  readonly sharpe: number | null;
-  readonly sortino: number | null;
-  readonly calmar: number | null;
-  /** Zero or negative. */
-  readonly maxDrawdown: number;
-  /** The longest time from a peak until it was regained, or until the end. */
-  readonly maxDrawdownDays: number;
-  /** Closed trades, from flat to flat. The legs of a hedged pair count as one. */
-  readonly trades: number;
-  readonly winRate: number | null;
-  readonly profitFactor: number | null;
-  /** In the record's currency, as are the fees. */
-  readonly expectancy: number | null;
-  readonly fees: number;
-  /** The mean profit of the trades that won. Results of earlier releases lack it. */
-  readonly meanWin?: number | null;
-  /** The mean profit of the trades that lost, which is negative. Results of earlier releases lack it. */
-  readonly meanLoss?: number | null;
-  /** The most trades that lost in a row, in order of exit. Results of earlier releases lack it. */
-  readonly longestLosingStreak?: number;
-}
+export type { Performance };
 
 /** Computes the headline statistics, in time linear in days and trades. */
 export function performanceOf(record: TrackRecord): Performance {

@@ -1,8 +1,7 @@
 import type { ReportTable } from "../report/table.ts";
 import type { CalendarOptions } from "./calendar.ts";
 import type { LimitTimes } from "./default-limit-watch.ts";
-import type { Figure } from "./headline-figures.ts";
-import type { Performance } from "./performance.ts";
+import type { Figure, Performance } from "./figure-types.ts";
 import type { LimitTexts } from "../../desk/model/limits.ts";
 import type { PlotColumns } from "./plot-columns.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
