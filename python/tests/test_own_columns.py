@@ -78,9 +78,11 @@ def test_extra_data_counts_from_the_end_of_its_day_or_period(index: Any, known: 
     assert plots["x"].idxmax() == pd.Timestamp(known, tz="UTC")
 
 
-def test_extra_data_on_the_opening_times_gets_a_warning() -> None:
-    with pytest.warns(UserWarning, match="the candles' opening times"):
-        backtest(FOLLOW, HOURS, extra_data=causal(HOURS)["x"], **QUICK)
+@pytest.mark.parametrize("index", [HOURS.index, pd.DatetimeIndex(HOURS.index).tz_localize(None).to_period("h")])
+def test_extra_data_on_the_opening_times_counts_from_the_close(index: Any) -> None:
+    column = causal(HOURS)["x"]
+    plots = backtest(FOLLOW, HOURS, extra_data=column.set_axis(index), **QUICK).plots
+    assert plots["x"][HOURS.shift(freq="1h").index].tolist() == pytest.approx(column.tolist())
 
 
 def test_habits_from_other_backtesters_get_advice() -> None:
@@ -115,7 +117,7 @@ GAINS = HOURS["close"].pct_change().rename("gain")
     "settings",
     [
         {"data": HOURS.assign(gain=GAINS), "series": ["gain"]},
-        {"data": HOURS, "extra_data": GAINS, "extra_delay": HOUR, "funding": 0 * GAINS[8::8]},
+        {"data": HOURS, "extra_data": GAINS, "funding": 0 * GAINS[8::8]},
     ],
     ids=["column", "extra_data"],
 )

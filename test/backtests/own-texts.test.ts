@@ -216,7 +216,7 @@ test("a sweep's thread reads the texts, and its cache and a replay notice a chan
 });
 
 test("in a history of redrawn days, a text moves with its day as a number does", async () => {
-  const data = HOURS.map((_, hour) => ({ time: at(hour), hour, headline: `hour ${hour}` }));
+  const data = HOURS.map((_, hour) => ({ known_at: at(hour), hour, headline: `hour ${hour}` }));
   const real = await loadData({ data: [project().data], extraData: [{ path: "news", delayMs: 0, data }], reading: {} });
   const seen: { isMoved: boolean; isAlike: boolean }[] = [];
   const agent = defineAgent(({ indicators }) => {

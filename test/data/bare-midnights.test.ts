@@ -19,7 +19,7 @@ const scattered = (count: number, days: number): number[] =>
   Array.from({ length: count }, () => random.integer(1, days * 86_400 - 1) / 3_600);
 
 async function movedRows(content: string, timeZone?: string): Promise<number> {
-  const [{ timeMs, knownMs, rule }] = (await readOwnData(fileOf(content), { timeZone })).tables;
+  const [{ timeMs, textKnownMs: knownMs, rule }] = (await readOwnData(fileOf(content), { timeZone })).tables;
   const moved = timeMs.filter((ms, row) => knownMs[row] - ms === DAY_MS).length;
   expect(rule.includes(SAID)).toBe(moved > 0);
   return moved;
@@ -77,6 +77,6 @@ test("a desk reads a long file's first such midnight as a backtest does", async 
   await file.refresh();
   appendFileSync(path, `${wall(720)},results after the close\n`);
   await file.refresh();
-  expect(file.tables[0].knownMs.at(-1)).toBe(START_MS + 31 * DAY_MS);
+  expect(file.tables[0].textKnownMs.at(-1)).toBe(START_MS + 31 * DAY_MS);
   expect(file.notes.join()).toContain(SAID);
 });

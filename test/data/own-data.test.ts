@@ -8,7 +8,6 @@ import { UserError } from "../../src/core/errors.ts";
 import { timeText } from "../../src/data/time/bar-time.ts";
 import { copyTo, withDatabase } from "../../src/data/formats/database.ts";
 import { extraFiles } from "../../src/data/own/extra-files.ts";
-import { ownRows } from "../../src/data/own/own-table.ts";
 import { type OwnFileOptions, readOwnData } from "../../src/data/own/read-own-data.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { mutated } from "../fuzz/mutated-text.ts";
@@ -17,9 +16,11 @@ import { fileOf, scratch } from "./files.ts";
 /** Each mood, after the time from which it counts. */
 async function moodsOf(path: string, options?: OwnFileOptions): Promise<string[]> {
   const { tables } = await readOwnData(path, options);
-  return tables
-    .flatMap((table) => ownRows(table, ["mood"]))
-    .map(({ knownMs, values }) => `${timeText(knownMs)} ${values["mood"]}`);
+  return tables.flatMap(({ columns }) => {
+    const { values = [], knownMs = [], fault } = columns.get("mood") ?? {};
+    if (fault !== undefined) throw new UserError(fault);
+    return Array.from(values).flatMap((mood, row) => (Number.isNaN(mood) ? [] : `${timeText(knownMs[row])} ${mood}`));
+  });
 }
 
 const TWO_DAYS = ["2024-01-16 00:00 0.5", "2024-01-17 00:00 -2"];
@@ -75,7 +76,7 @@ test.each<[string, OwnFileOptions, string]>([
   ["date,mood\n202412,1", {}, "2025-01-01 00:00"],
   ["period,mood\nMay 2024,1", {}, "2024-06-01 00:00"],
   [",mood\n2024Q2,1", {}, "2024-07-01 00:00"],
-  ["time,mood\n2024-01-15 00:00,1\n2024-01-15 01:00,2", {}, "2024-01-15 00:00"],
+  ["time,mood\n2024-01-15 00:00,1\n2024-01-15 01:00,2", {}, "2024-01-15 01:00"],
   ["date,time,mood\n2024-01-15,09:30,1", { delayMs: 60_000 }, "2024-01-15 09:31"],
   ["date,known_at,mood\n2024-01-15,2024-01-15T09:30+01:00,true", { delayMs: 60_000 }, "2024-01-15 08:31"],
   ["date,mood\n2024-11-03,1", { timeZone: "America/New_York" }, "2024-11-04 05:00"],

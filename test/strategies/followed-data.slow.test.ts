@@ -259,6 +259,6 @@ test("in a file that holds only its newest hour, midnight is no date", async () 
   for (const time of ["2024-01-01T23:00Z", "2024-01-02T00:00:00Z"]) {
     writeFileSync(path, `time,mood\n${time},1\n`);
     await file.refresh();
-    expect(file.tables[0].knownMs[0]).toBe(Date.parse(time));
+    expect(file.tables[0].textKnownMs[0]).toBe(Date.parse(time));
   }
 });

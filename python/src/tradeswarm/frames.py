@@ -4,7 +4,6 @@ import hashlib
 import json
 import os
 import re
-import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from pathlib import Path
@@ -24,6 +23,8 @@ _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
 AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
 _FULL_NAME = re.compile(r".+@[A-Za-z][\w-]*")
 _SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
+_PERIOD_END = "period_end"
+"""Under this name, the engine does not take times for the starts of further periods."""
 _OWN_ROWS_MAX = 5_000_000
 """The engine reads no longer table of own data, and would refuse it only once it was written."""
 _files: dict[tuple[Path, str, bytes | None], Path] = {}
@@ -32,7 +33,6 @@ _files: dict[tuple[Path, str, bytes | None], Path] = {}
 
 def with_files(options: Mapping[str, Any], folder: Path) -> dict[str, Any]:
     """Return the options with a stored file in place of each frame."""
-    _warn_of_opening_times(options)
     stored = dict(options)
     for name, value in options.items():
         if name == "instruments" and (isinstance(value, Mapping) or _is_table(value)):
@@ -55,24 +55,6 @@ def tables_in(value: object) -> Iterator[Table]:
     elif isinstance(value, Mapping | list | tuple):
         for part in value.values() if isinstance(value, Mapping) else value:
             yield from tables_in(part)
-
-
-def _warn_of_opening_times(options: Mapping[str, Any]) -> None:
-    """A column that was computed from candles bears their opening times, and would be shown a bar too early."""
-    if options.get("extra_delay"):
-        return
-    for table in tables_in(options.get("extra_data")):
-        times = table.index
-        if not isinstance(times, pd.DatetimeIndex) or times.equals(times.normalize()):
-            continue
-        is_stated = "known_at" in (times.name, *getattr(table, "columns", ()))
-        if not is_stated and any(times.equals(each.index[-len(times) :]) for each in tables_in(options.get("data"))):
-            warnings.warn(
-                "extra_data has the candles' opening times, and each row counts from its time. If its values are known "
-                "only at the close, make them a column of the candles, compute them in a TableStrategy, "
-                "or use extra_delay=.",
-                stacklevel=5,
-            )
 
 
 def _is_table(value: object) -> bool:
@@ -183,12 +165,14 @@ def _with_period_ends(frame: pd.DataFrame) -> pd.DataFrame:
     """The figure of a week or a quarter is not known before its end."""
     frame = frame.copy(deep=False)
     if isinstance(frame.index, pd.PeriodIndex):
-        frame.index = _ends(frame.index)
+        frame.index = _ends(frame.index).rename("known_at" if frame.index.name == "known_at" else _PERIOD_END)
     if isinstance(frame.index, pd.DatetimeIndex) and frame.index.name is None and "time" not in frame.columns:
         frame = frame.rename_axis("time")
     for name, column in frame.items():
         if isinstance(column.dtype, pd.PeriodDtype):
             frame[name] = _ends(pd.PeriodIndex(column))
+            if name != "known_at" and not isinstance(frame.index, pd.DatetimeIndex) and _PERIOD_END not in frame:
+                frame = frame.rename(columns={name: _PERIOD_END})
     return frame
 
 

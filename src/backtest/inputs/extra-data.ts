@@ -36,15 +36,25 @@ export async function loadExtraData(
   const tables: OwnTable[] = [];
   const sha256s: string[] = [];
   const findings: Finding[] = [];
+  const marketZones = zonesOf(series);
   for (const { path, delayMs, data } of sources) {
     const { readOwnData } = await import("../../data/own/read-own-data.ts");
-    const read = await readOwnData(data === undefined ? path : { place: path, data }, { ...options, delayMs });
+    const read = await readOwnData(data === undefined ? path : { place: path, data }, {
+      ...options,
+      marketZones,
+      delayMs,
+    });
     if (data === undefined) sha256s.push(await hashInput(inspectInput(path), {}));
     tables.push(...read.tables);
     findings.push(...read.tables.flatMap((table) => tableFindings(table, series)));
     findings.push(...read.skipped.map((reason) => ownFinding("note", `Passed over ${reason}.`)));
   }
   return { tables, sha256s, findings };
+}
+
+/** The zones of the traded markets, as their candles were read. */
+export function zonesOf(series: readonly BarFacts[]): string[] {
+  return [...new Set(series.filter(({ role }) => role === undefined).map(({ timeZone = "UTC" }) => timeZone))];
 }
 
 export function ownFinding(severity: Finding["severity"], sentence: string): Finding {

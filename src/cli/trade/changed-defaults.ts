@@ -39,6 +39,10 @@ const CHANGES: readonly (readonly [text: string, concerns: (desk: UpgradedDesk) 
     "stale own data or a member's stale column blocks the entries of the strategy that reads it",
     ({ spec }) => (spec.extraData ?? []).length > 0 || spec.swarm !== undefined,
   ],
+  [
+    "own numbers at regular times count from the end of their period, so take that period out of --extra-delay",
+    ({ spec }) => (spec.extraData ?? []).length > 0,
+  ],
   ["an entry of unknown fate is not sent again", isLiveAtBroker],
   ["after a jump in a share's price, exits wait up to 10 s for the broker to rule out a split", isLiveAtBroker],
   [

@@ -54,7 +54,7 @@ export async function extraDataEndMs(flags: StrategyFlags): Promise<number | und
   for (const source of sourcesOf({ extraData: extraDataOf(flags) }, ".")) {
     const { readOwnData } = await import("../../data/own/read-own-data.ts");
     const { tables } = await readOwnData(source.path, source);
-    endsMs.push(Math.max(...tables.map(({ knownMs }) => knownMs.reduce((last, ms) => Math.max(last, ms), 0))));
+    endsMs.push(Math.max(...tables.map(({ textKnownMs }) => textKnownMs.reduce((last, ms) => Math.max(last, ms), 0))));
   }
   return endsMs.length === 0 ? undefined : Math.min(...endsMs);
 }

@@ -1,5 +1,5 @@
 import { textMarketsOf } from "../own/table-texts.ts";
-import type { MarketRows, OwnTable, TableColumn } from "../own/table-types.ts";
+import type { MarketRows, OwnTable, OwnTableColumn, TableColumn } from "../own/table-types.ts";
 
 /** So much of a text's known end is read again, to prove that the end alone is understood as the whole was. */
 const OVERLAP_BYTES = 32_768;
@@ -32,22 +32,28 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     all.set(added, first);
     return all;
   };
-  if (first < 0 || !overlaps(table.timeMs, tail.timeMs) || !overlaps(table.knownMs, tail.knownMs)) return undefined;
+  if (first < 0 || !overlaps(table.timeMs, tail.timeMs) || !overlaps(table.textKnownMs, tail.textKnownMs))
+    return undefined;
   // The first date among times changes what is said of the file, and only all of it tells whether that is one.
   if (table.hasTimesOfDay === true && tail.hasTimesOfDay !== true) return undefined;
   if (table.textSymbols?.column !== tail.textSymbols?.column) return undefined;
 
-  const columns = new Map<string, TableColumn>();
+  const columns = new Map<string, OwnTableColumn>();
+  // Most columns share their times.
+  const joinedTimes = new Map<Float64Array, Float64Array>();
   for (const [name, column] of table.columns) {
     const { values, fault } = column;
     const added = tail.columns.get(name);
     if (added === undefined || !overlaps(values, added.values)) return undefined;
+    if (!overlaps(column.knownMs, added.knownMs)) return undefined;
+    const knownMs = joinedTimes.get(column.knownMs) ?? joined(column.knownMs, added.knownMs);
+    joinedTimes.set(column.knownMs, knownMs);
     // A new fault needs its true line.
     if (fault === undefined && added.fault !== undefined) return undefined;
     if (column.textFault === undefined && added.textFault !== undefined) return undefined;
     const texts = joinedTexts(column, added, first);
     if (texts === undefined) return undefined;
-    columns.set(name, { ...column, ...texts, values: joined(values, added.values) });
+    columns.set(name, { ...column, ...texts, knownMs, values: joined(values, added.values) });
   }
 
   const markets = new Map(table.markets);
@@ -65,7 +71,7 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     markets,
     textSymbols: table.textSymbols && { ...table.textSymbols, markets: joinedTextMarkets(table, tail, knownLines) },
     timeMs: joined(table.timeMs, tail.timeMs),
-    knownMs: joined(table.knownMs, tail.knownMs),
+    textKnownMs: joined(table.textKnownMs, tail.textKnownMs),
   };
 }
 

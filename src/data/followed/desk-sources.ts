@@ -18,11 +18,19 @@ type DeskSpec = Scenario["desks"][number];
 const SECOND_LOOK_MS = 500;
 
 /** @param scenarioFile what the paths are relative to */
-export function sourcesOf({ extraData = [] }: Pick<DeskSpec, "extraData">, scenarioFile: string): SeriesSource[] {
+export function sourcesOf(
+  { extraData = [] }: Pick<DeskSpec, "extraData">,
+  scenarioFile: string,
+  venues: Scenario["venues"] = [],
+): SeriesSource[] {
+  const marketZones = venues.flatMap(({ instruments }) =>
+    instruments.map(({ described }) => described?.timeZone ?? "UTC"),
+  );
   return extraData.map(({ file, delay = "0", timeZone, dateOrder, decimalMark }) => ({
     path: resolve(dirname(scenarioFile), file),
     delayMs: delayMsOf(delay, "extraData.delay"),
     timeZone,
+    marketZones: [...new Set(marketZones)],
     dateOrder,
     decimalMark,
   }));
@@ -37,7 +45,7 @@ export async function loadRunFiles(
   const loaded = await loadFiles(scenario, scenarioFile, dataPath);
   const services = { ...loaded.services };
   for (const desk of scenario.desks.filter(({ remote }) => !remote)) {
-    const files = await filesOf(desk, scenarioFile);
+    const files = await filesOf({ scenario, desk, scenarioFile });
     for (const file of files) await file.readFinished();
     await checkReaders(files, { scenario, desk, scenarioFile });
     if (files.length === 0) continue;
@@ -57,7 +65,7 @@ export async function loadRunFiles(
  * @throws {UserError} if a file is broken, or a column has no source
  */
 export async function checkSources(scenario: Scenario, desk: DeskSpec, scenarioFile: string): Promise<void> {
-  const files = await filesOf(desk, scenarioFile);
+  const files = await filesOf({ scenario, desk, scenarioFile });
   for (const file of files) {
     await file.refresh();
     if (file.problem !== undefined) await sleep(SECOND_LOOK_MS).then(() => file.refresh());
@@ -66,10 +74,10 @@ export async function checkSources(scenario: Scenario, desk: DeskSpec, scenarioF
 }
 
 /** The readers of tables are loaded only for a desk that has files. */
-async function filesOf(desk: DeskSpec, scenarioFile: string): Promise<SeriesFile[]> {
+async function filesOf({ scenario, desk, scenarioFile }: Readers): Promise<SeriesFile[]> {
   if (desk.extraData === undefined) return [];
   const module = await import("./series-file.ts");
-  return sourcesOf(desk, scenarioFile).map((source) => new module.SeriesFile(source));
+  return sourcesOf(desk, scenarioFile, scenario.venues).map((source) => new module.SeriesFile(source));
 }
 
 interface Readers {

@@ -54,8 +54,8 @@ function findNumbers(files: readonly SeriesFile[], series: SeriesName, fromTimeM
   if (holder !== undefined) {
     const fault = holder.file.problem ?? holder.table.columns.get(name)?.fault;
     if (fault !== undefined) return failed(fault);
-    const { timeMs, knownMs, columns } = holder.table;
-    const values = columns.get(name)?.values ?? [];
+    const { timeMs, columns } = holder.table;
+    const { values = [], knownMs = [] } = columns.get(name) ?? {};
     const rows = holder.rows
       .filter((row) => timeMs[row] >= fromTimeMs)
       .map((row): SeriesRow => [timeMs[row], knownMs[row], values[row]]);

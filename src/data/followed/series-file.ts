@@ -13,6 +13,8 @@ import { tailOf, withTail } from "./appended-rows.ts";
 const STAMP_STEP_MS = 2_000;
 /** A failure may be the machine's, such as a full disk, and pass without a change to the file. */
 const RETRY_MS = 10_000;
+/** So many times show any grid. */
+const EARLIER_TIMES_MAX = 100;
 const WITH_LINES = /\.(?:csv|tsv|txt)$/i;
 
 export interface SeriesSource extends OwnTableOptions {
@@ -31,6 +33,8 @@ export class SeriesFile {
   #bytes: Buffer | undefined;
   /** A file of hours that holds only its newest row must not pass for one of dates at midnight. */
   #hasTimesOfDay = false;
+  /** Nor must its hours pass for instants. */
+  #earlierMs: readonly number[] = [];
   #stamp = "";
   /** When to look at its content again even if its stamp stays. */
   #againMs = Infinity;
@@ -70,7 +74,7 @@ export class SeriesFile {
 
   /** Of a text that has only grown, the end is enough. */
   async #read(bytes: Buffer): Promise<OwnTables> {
-    const source = { ...this.#source, hasTimesOfDay: this.#hasTimesOfDay };
+    const source = { ...this.#source, hasTimesOfDay: this.#hasTimesOfDay, earlierMs: this.#earlierMs };
     const tail = this.#bytes !== undefined && WITH_LINES.test(source.path) ? tailOf(this.#bytes, bytes) : undefined;
     // The whole text gives the same error, with its true line.
     const end = tail && (await readCopy(tail.bytes, source).catch(() => undefined));
@@ -81,6 +85,10 @@ export class SeriesFile {
   #take({ tables, skipped }: OwnTables): void {
     const filled = tables.filter(({ timeMs }) => timeMs.length > 0);
     if (filled.length > 0) this.#hasTimesOfDay = filled.every(({ hasTimesOfDay }) => hasTimesOfDay === true);
+    if (filled.length === 1) {
+      const timesMs = new Set([...this.#earlierMs, ...filled[0].timeMs.subarray(-EARLIER_TIMES_MAX)]);
+      this.#earlierMs = [...timesMs].sort((a, b) => a - b).slice(-EARLIER_TIMES_MAX);
+    }
     this.tables = tables;
     this.notes = [...filled.map(({ place, rule }) => `${place}: ${rule}`), ...skipped];
     this.problem = undefined;

@@ -1,5 +1,6 @@
 // A vendor writes a midnight where it knows only the day of an event. But hourly figures pass through midnight too.
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/bar-interval.ts";
+import { greatestCommonDivisor } from "../../core/greatest-common-divisor.ts";
 
 /** A step counts as the usual one if it is this close, since feeds stamp their rows a little late. */
 const STEP_TOLERANCE = 0.02;
@@ -43,13 +44,9 @@ function fillsClock(timesMs: readonly number[]): boolean {
 
 /** The longest part of a day of which all times are multiples. */
 function gridOf(timesMs: readonly number[]): number {
-  return timesMs.reduce((gridMs, ms) => commonDivisor(gridMs, timeOfDay(ms)), DAY_MS);
+  return timesMs.reduce((gridMs, ms) => greatestCommonDivisor(gridMs, timeOfDay(ms)), DAY_MS);
 }
 
 function timeOfDay(ms: number): number {
   return ((ms % DAY_MS) + DAY_MS) % DAY_MS;
-}
-
-function commonDivisor(one: number, other: number): number {
-  return other === 0 ? one : commonDivisor(other, one % other);
 }

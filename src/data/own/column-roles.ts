@@ -6,7 +6,7 @@ import { isStampLike } from "./stamps.ts";
 const TIME_NAMES = [
   /^(?:timestamp|datetime|opentime|timeopen|starttime|unix(?:time)?|tsevent)(?:utc|[mun]?s)?$/,
   /^(?:date|datum|tradedate|observationdate)(?:utc)?$/,
-  /^(?:(?:gmt|local|utc|close)?time(?:utc|[mun]?s)?|openms)$/,
+  /^(?:(?:gmt|local|utc|close)?time(?:utc|[mun]?s)?|openms|periodend)$/,
 ];
 /** What sources call their `known_at`. */
 const PUBLICATION_NAME = /^(?:published|publication|released?|available)(?:at|date|time)$/;
@@ -22,6 +22,8 @@ export interface ColumnRoles {
   readonly symbol: number;
   /** Whether rows are candles that bear the time of their opening. */
   readonly areCandles: boolean;
+  /** Whether the time is named after a close or an event, as `close_time` and `created_at` are. It then begins no period. */
+  readonly isMoment: boolean;
 }
 
 export function isKnownAt(name: string): boolean {
@@ -74,5 +76,6 @@ export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): Co
         // A factor model has a figure named market.
         .find((at, rank) => at >= 0 && (rank < 4 || /^[a-z]/i.test(String(firstRow[at] ?? "")))) ?? -1,
     areCandles: timeKey.includes("open") || (hasPrices && !timeKey.startsWith("close")),
+    isMoment: /^(?:close|end|known|release)|published|(?:edat|end|ending)$/.test(timeKey),
   };
 }

@@ -1,51 +1,144 @@
-import { DAY_MS, HOUR_MS, intervalText } from "../time/bar-time.ts";
+// The one rule for when a value counts: for own data from files and frames, in every mode, and for finished weights.
+import { intervalText, DAY_MS, HOUR_MS, WEEK_MS } from "../../core/bar-interval.ts";
+import { calendarOf, zoneOfMidnights } from "../time/time-zones.ts";
+import { type Grid, gridOf, gridOfPart, gridText, type Labels, periodEnds } from "./stamp-grid.ts";
 import type { Stamps } from "./stamps.ts";
+
+/** A series with this share of its table's times keeps the table's grid. */
+const FULL_SHARE = 0.9;
 
 /** What a table says about when its rows were known. */
 export interface TableTimes {
   readonly times: Stamps;
   readonly knownAt: Stamps | undefined;
-  readonly areCandles: boolean;
+  /** What its times mark, where it says so: the opening of a candle, or a moment such as a close or a publication. */
+  readonly marks: "opening" | "moment" | undefined;
+  /** The rows of each market. */
+  readonly markets: readonly (readonly number[])[];
+  /** The times of rows that a followed file no longer has, in order. They still show its grid. */
+  readonly droppedMs?: readonly number[] | undefined;
   readonly delayMs: number;
 }
 
-/** When each row counts, and that rule in words. */
-export function knownTimes({ times, knownAt, areCandles, delayMs }: TableTimes): {
-  knownMs: Float64Array;
-  rule: string;
-} {
-  const stepMs = usualStepMs(times.startMs);
-  // The end of a day closes a daily candle, also when clocks change.
-  const isDaily = stepMs === DAY_MS && times.spans.has("day");
-  const candleMs = areCandles && !isDaily ? stepMs : 0;
-  let unstated = 0;
-  const knownMs = times.endMs.map((endMs, row) => {
-    const statedMs = knownAt?.endMs[row] ?? NaN;
-    if (!Number.isNaN(statedMs)) return statedMs + delayMs;
-    unstated++;
-    return Math.max(endMs, times.startMs[row] + candleMs) + delayMs;
-  });
+/**
+ * A date or a period counts from its end, and so do numbers whose times lie on a regular grid. Texts and other instants
+ * count from their time. `known_at` overrides both.
+ */
+export class KnownTimes {
+  /** When the texts of each row count. */
+  readonly ofTexts: Float64Array;
+  readonly #table: TableTimes;
+  readonly #times: Stamps;
+  readonly #labels: Labels;
+  readonly #grid: Grid | undefined;
+  /** The step of candles, which have periods whatever their times are; otherwise 0. */
+  readonly #candleMs: number;
+  /** When the numbers of each row count, unless their column has longer periods. */
+  readonly #ofNumbers: Float64Array;
+  #hasSlowerSeries = false;
 
-  const byTime = candleMs > 0 ? `the close of its candle of ${intervalText(candleMs)}` : momentText(times, "its");
-  const moment = knownAt === undefined ? byTime : momentText(knownAt, "its known_at");
-  const sentences = [
-    `The strategy sees each row from ${moment}${delayMs > 0 ? `, plus a delay of ${intervalText(delayMs)}` : ""}.`,
-  ];
-  if (knownAt !== undefined && unstated > 0)
-    sentences.push(`Rows with an empty known_at (${unstated}) count from ${byTime.replaceAll("its", "their")}.`);
-  sentences.push(...new Set([...times.assumptions, ...(knownAt?.assumptions ?? [])]));
-  const isUnaided = knownAt === undefined && delayMs + candleMs === 0;
-  if (isUnaided && times.spans.has("day") && stepMs >= 7 * DAY_MS)
-    sentences.push(
-      "Weekly and monthly figures mostly come out later than their date: if these do, add known_at or --extra-delay.",
+  constructor(table: TableTimes) {
+    const { times, marks, markets, droppedMs } = table;
+    this.#table = table;
+    const everyRow = Array.from(times.startMs.keys());
+    const all = labelsOf(times, everyRow, droppedMs);
+    const zone = this.#mayHaveGrid ? lostZoneOf(times, all) : undefined;
+    this.#times = zone === undefined ? times : asDates(times, zone);
+    this.#labels = zone === undefined ? all : labelsOf(this.#times, everyRow, droppedMs);
+    this.#grid = this.#mayHaveGrid ? this.#unlessDays(gridOf(this.#labels)) : undefined;
+    const stepMs = marks === "opening" && this.#grid === undefined ? usualStepMs(all) : 0;
+    // The end of a day closes a daily candle, also when clocks change.
+    this.#candleMs = stepMs === DAY_MS && this.#times.spans.has("day") ? 0 : stepMs;
+
+    this.#ofNumbers = this.#times.endMs.map((endMs, row) =>
+      this.#counted(row, Math.max(endMs, times.startMs[row] + this.#candleMs)),
     );
-  const areInstants = times.spans.has("instant") && times.spans.size === 1;
-  if (isUnaided && areInstants && stepMs >= 60_000 && stepMs < DAY_MS && times.startMs.every((ms) => ms % stepMs === 0))
-    sentences.push(`If a row sums up the period that begins at its time, add --extra-delay ${intervalText(stepMs)}.`);
-  // JSON and Unix times keep no zone.
-  if (isUnaided && areInstants && Math.abs(stepMs - DAY_MS) <= HOUR_MS)
-    sentences.push("If these times are the midnights of another zone and stand for dates, name it with --time-zone.");
-  return { knownMs, rule: sentences.join(" ") };
+    if (this.#grid !== undefined) this.#defer(this.#ofNumbers, everyRow, this.#labels, this.#grid);
+    for (const rows of markets) this.#deferPart(this.#ofNumbers, rows);
+    this.ofTexts = marks === "opening" ? this.#ofNumbers : times.endMs.map((endMs, row) => this.#counted(row, endMs));
+  }
+
+  /** When the numbers of a column count, by row. A monthly figure may stand in a table of days, with NaN in between. */
+  ofColumn(values: Float64Array): Float64Array {
+    if (!values.includes(NaN)) return this.#ofNumbers;
+    const knownMs = this.#ofNumbers.slice();
+    let isSlower = false;
+    for (const rows of this.#table.markets) {
+      const filled = rows.filter((row) => !Number.isNaN(values[row]));
+      if (filled.length < FULL_SHARE * rows.length && this.#deferPart(knownMs, filled)) isSlower = true;
+    }
+    return isSlower ? knownMs : this.#ofNumbers;
+  }
+
+  /** The rule in words, after `ofColumn` has seen each column. */
+  rule(holds: Readonly<Record<"numbers" | "texts", boolean>>): string {
+    const { times, knownAt, marks, delayMs } = this.#table;
+    const grid = holds.numbers || marks === "opening" ? this.#grid : undefined;
+    const byTime = this.#momentText(holds.numbers ? this.#times : times, grid);
+    const moment = knownAt === undefined ? byTime : momentText(knownAt, "its known_at");
+    const sentences = [
+      `The strategy sees each row from ${moment}${delayMs > 0 ? `, plus a delay of ${intervalText(delayMs)}` : ""}.`,
+    ];
+    const unstated = knownAt?.endMs.filter((ms) => Number.isNaN(ms)).length;
+    if (unstated !== undefined && unstated > 0)
+      sentences.push(`Rows with an empty known_at (${unstated}) count from ${byTime.replaceAll("its", "their")}.`);
+    if (this.#hasSlowerSeries && unstated !== 0)
+      sentences.push("A column or a symbol with longer periods counts from their ends.");
+    if (grid !== undefined && knownAt === undefined && marks === undefined) {
+      if (holds.texts) sentences.push(`A text counts from ${momentText(times, "its")}.`);
+      sentences.push("If its times say when each value was known, name their column known_at.");
+    }
+    sentences.push(...new Set([...(holds.numbers ? this.#times : times).assumptions, ...(knownAt?.assumptions ?? [])]));
+    const isSlow = times.spans.has("day") && usualStepMs(this.#labels) >= WEEK_MS;
+    if (isSlow && holds.numbers && knownAt === undefined && delayMs === 0 && marks === undefined)
+      sentences.push("Weekly and monthly figures often come out later than that: if these do, add --extra-delay.");
+    return sentences.join(" ");
+  }
+
+  get #mayHaveGrid(): boolean {
+    const { times, marks } = this.#table;
+    return marks !== "moment" && (times.spans.has("instant") || times.spans.has("day"));
+  }
+
+  /** A date ends with its day anyway, and a time of day among dates is no period. */
+  #unlessDays(grid: Grid | undefined): Grid | undefined {
+    const isDaily = grid !== undefined && "stepMs" in grid && grid.stepMs === DAY_MS;
+    return isDaily && this.#times.spans.has("day") ? undefined : grid;
+  }
+
+  #counted(row: number, endMs: number): number {
+    const statedMs = this.#table.knownAt?.endMs[row] ?? NaN;
+    return (Number.isNaN(statedMs) ? endMs : statedMs) + this.#table.delayMs;
+  }
+
+  /** Defers some rows to the ends of their own periods, if they have any. @returns whether that has moved one */
+  #deferPart(knownMs: Float64Array, rows: readonly number[]): boolean {
+    if (!this.#mayHaveGrid || rows.length === knownMs.length) return false;
+    const labels = labelsOf(this.#times, rows);
+    if (labels.startMs.length === this.#labels.startMs.length) return false;
+    const grid = this.#unlessDays(gridOfPart(labels));
+    const hasMoved = grid !== undefined && this.#defer(knownMs, rows, labels, grid);
+    this.#hasSlowerSeries ||= hasMoved;
+    return hasMoved;
+  }
+
+  #defer(knownMs: Float64Array, rows: readonly number[], labels: Labels, grid: Grid): boolean {
+    const endsMs = periodEnds(labels, grid);
+    let hasMoved = false;
+    let at = 0;
+    for (const row of rows) {
+      at = placeOf(this.#times.startMs[row], labels.startMs, at);
+      const countsMs = this.#counted(row, endsMs[at]);
+      hasMoved ||= countsMs > knownMs[row];
+      knownMs[row] = Math.max(knownMs[row], countsMs);
+    }
+    return hasMoved;
+  }
+
+  #momentText(times: Stamps, grid: Grid | undefined): string {
+    if (this.#candleMs > 0) return `the close of its candle of ${intervalText(this.#candleMs)}`;
+    return grid === undefined ? momentText(times, "its") : `the end of its ${gridText(grid)}`;
+  }
 }
 
 function momentText({ spans }: Stamps, whose: string): string {
@@ -55,12 +148,58 @@ function momentText({ spans }: Stamps, whose: string): string {
   return moments.join(" or, where it has one, from ") || `${whose} time`;
 }
 
-/** The median step between different times; 0 without one. */
-function usualStepMs(timeMs: Float64Array): number {
-  const sorted = timeMs.filter((ms, at) => ms !== timeMs[at - 1]).sort();
-  const steps = sorted
-    .map((ms, at) => ms - sorted[at - 1])
-    .filter((ms) => ms > 0)
+function labelsOf(times: Stamps, rows: readonly number[], droppedMs: readonly number[] = []): Labels {
+  const firstRows = rows.filter((row, at) => at === 0 || times.startMs[row] !== times.startMs[rows[at - 1]]);
+  const sorted = new Float64Array(firstRows.map((row) => times.startMs[row])).sort();
+  const dropped = droppedMs.filter((ms) => ms < sorted[0]);
+  const kept = sorted.filter((ms, at) => ms !== sorted[at - 1]);
+  const startMs = dropped.length === 0 ? kept : Float64Array.from([...dropped, ...kept]);
+  const calendar = calendarOf(times.timeZone);
+  const wallMs = startMs.map((ms) => ms + calendar.offsetMs(ms));
+  let at = 0;
+  for (const row of firstRows.filter((each) => Math.abs(times.offsetsMs[each]) > 0)) {
+    at = placeOf(times.startMs[row], startMs, at);
+    wallMs[at] = startMs[at] + times.offsetsMs[row];
+  }
+  return { startMs, wallMs, timeZone: times.timeZone };
+}
+
+/** Where a time is among sorted ones. It is mostly at the place of the last one, or just behind it. */
+function placeOf(timeMs: number, sortedMs: Float64Array, last: number): number {
+  if (sortedMs[last] === timeMs) return last;
+  if (sortedMs[last + 1] === timeMs) return last + 1;
+  let low = 0;
+  for (let high = sortedMs.length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (sortedMs[middle] < timeMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** JSON, Parquet and Unix times keep no zone. @returns the zone of which all of the times are midnights, if any is */
+function lostZoneOf({ spans, timeZone, hasBareClocks }: Stamps, { startMs }: Labels): string | undefined {
+  const areDaysApart = startMs.length > 2 && startMs.every((ms, at) => !(ms - startMs[at - 1] < DAY_MS - HOUR_MS));
+  if (!areDaysApart || spans.has("day") || hasBareClocks || timeZone !== "UTC") return undefined;
+  return zoneOfMidnights(startMs, () => true);
+}
+
+function asDates(times: Stamps, timeZone: string): Stamps {
+  const calendar = calendarOf(timeZone);
+  return {
+    ...times,
+    endMs: times.startMs.map((ms) => calendar.dayOf(ms).endMs),
+    spans: new Set(["day"]),
+    timeZone,
+    assumptions: [...times.assumptions, `Its times are midnights in ${timeZone}, which were read as dates.`],
+  };
+}
+
+/** The median step; 0 without one. */
+function usualStepMs({ startMs }: Labels): number {
+  const steps = startMs
+    .subarray(1)
+    .map((ms, at) => ms - startMs[at])
     .sort();
   return steps.at((steps.length - 1) >> 1) ?? 0;
 }

@@ -62,13 +62,15 @@ export function marketColumn(source: BarSource, name: string): AsOfColumn {
 export function columnsHash(sources: readonly BarSource[]): string {
   const hash = createHash("sha256");
   for (const { facts, further } of sources) if (furtherNames(further).length > 0) hash.update(facts.sha256);
-  for (const { timeMs, knownMs, markets, columns } of extraTables(sources)) {
+  for (const { timeMs, textKnownMs, markets, columns } of extraTables(sources)) {
     hash
       .update(timeMs)
-      .update(knownMs)
+      .update(textKnownMs)
       .update(JSON.stringify([...markets]));
-    for (const [name, { values, fault }] of columns)
+    for (const [name, { values, knownMs, fault }] of columns) {
       hash.update(JSON.stringify([name, fault !== undefined])).update(values);
+      if (knownMs.some((ms, row) => ms !== textKnownMs[row])) hash.update(knownMs);
+    }
   }
   return hash.digest("hex");
 }
@@ -124,7 +126,7 @@ function ofTable(table: OwnTable, name: string, { symbol, formerly = [] }: BarSo
   // `flatMap` would copy them one by one.
   const rows = lists.reduce((all, list) => all.concat(list));
   const picked = (all: Float64Array): number[] => rows.map((row) => all[row]);
-  const times = { timeMs: picked(table.timeMs), knownMs: picked(table.knownMs) };
+  const times = { timeMs: picked(table.timeMs), knownMs: picked(column.knownMs) };
   return [{ place: table.place, ...times, values: picked(column.values), fault: column.fault }];
 }
 

@@ -28,7 +28,7 @@ export function textsIn(tables: readonly OwnTable[], { name, symbols, afterMs = 
   const cut: TextRow[] = [];
   let fault: string | undefined;
   for (const table of tables) {
-    const { columns, timeMs, knownMs } = table;
+    const { columns, timeMs, textKnownMs: knownMs } = table;
     const markets = textMarketsOf(table);
     const column = columns.get(name);
     if (column === undefined) continue;

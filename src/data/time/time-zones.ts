@@ -68,13 +68,16 @@ export function zoneOfOffsets(offsets: readonly WrittenOffset[], preferred: stri
   );
 }
 
-/** The zone in which all of these instants begin a weekday: Parquet files and Unix times keep no offsets. */
-export function zoneOfMidnights(times: Float64Array): string | undefined {
+/** The zone in which all of these instants begin a day, by default a weekday: Parquet files and Unix times keep no offsets. */
+export function zoneOfMidnights(
+  times: Float64Array,
+  suits: (wallMs: number) => boolean = isWeekday,
+): string | undefined {
   if (times.every((ms) => clockOf(ms) === 0)) return undefined;
   return ZONES.find((zone) =>
     times.every((ms) => {
       const wallMs = ms + calendarOf(zone).offsetMs(ms);
-      return wallMs % DAY_MS === 0 && isWeekday(wallMs);
+      return wallMs % DAY_MS === 0 && suits(wallMs);
     }),
   );
 }

@@ -1,0 +1,154 @@
+// A figure that sums up a period bears the time at which that period began, as resampling and candles have it.
+import { DAY_MS, HOUR_MS, intervalText, MINUTE_MS, WEEK_MS } from "../../core/bar-interval.ts";
+import { greatestCommonDivisor } from "../../core/greatest-common-divisor.ts";
+import { clockOf } from "../../core/trading-days.ts";
+import { calendarOf, FRIDAY, weekdayOf } from "../time/time-zones.ts";
+
+/** Holidays and an unfinished last period are exceptions, so this share of the stamps decides. */
+const MOST = 0.75;
+/** Every session opens at a multiple of this. Other stamps, such as 10:00:03 or 10:59, say when a row was written. */
+const ROUND_MS = 5 * MINUTE_MS;
+/** Fewer equal steps may be chance. */
+const REPEATS_MIN = 3;
+/** Events follow each other at the next step of a grid more rarely than this. */
+const NEIGHBOURS_SHARE = 0.1;
+const MONDAY = 0;
+
+/** The different times of some rows, in order. */
+export interface Labels {
+  readonly startMs: Float64Array;
+  /** The same times on the local clock, shown as UTC. */
+  readonly wallMs: Float64Array;
+  /** The zone of the local clock, as far as it is known. */
+  readonly timeZone: string;
+}
+
+/** The length of the periods that begin at some labels. */
+export type Grid = { readonly stepMs: number } | { readonly months: number };
+
+/** @returns undefined for labels that keep no grid, and for those that name the last day of a week or a month */
+export function gridOf(labels: Labels): Grid | undefined {
+  if (labels.startMs.length < 2) return undefined;
+  return monthsOf(labels) ?? steadyGridOf(labels) ?? sparseGridOf(labels);
+}
+
+/** As `gridOf`, for a part of a table's rows. A few of them may lie on a longer grid by chance, so they must keep its pace. */
+export function gridOfPart(labels: Labels): Grid | undefined {
+  return labels.startMs.length <= REPEATS_MIN ? undefined : (monthsOf(labels) ?? steadyGridOf(labels));
+}
+
+/** When the period of each label ends. */
+export function periodEnds({ startMs, wallMs, timeZone }: Labels, grid: Grid): Float64Array {
+  const isLocal = "months" in grid || grid.stepMs >= DAY_MS;
+  const calendar = calendarOf(timeZone);
+  const mayShift = "months" in grid || grid.stepMs > HOUR_MS;
+  return startMs.map((ms, at) => {
+    const endWallMs = "months" in grid ? monthsAfter(wallMs[at], grid.months) : wallMs[at] + grid.stepMs;
+    const isInZone = isLocal && ms + calendar.offsetMs(ms) === wallMs[at];
+    const endMs = isInZone ? calendar.instantOf(endWallMs, Infinity) : ms + endWallMs - wallMs[at];
+    const nextMs = startMs[at + 1];
+    // A change of the clocks, or a lunch break, makes a period longer or shorter.
+    const endsAtNext = nextMs < endMs ? nextMs % ROUND_MS === 0 : nextMs === endMs + HOUR_MS;
+    return mayShift && endsAtNext && Math.abs(nextMs - endMs) <= HOUR_MS ? nextMs : endMs;
+  });
+}
+
+/** Such as "week" or "period of 4h". */
+export function gridText(grid: Grid): string {
+  if ("months" in grid) return { 1: "month", 3: "quarter", 12: "year" }[grid.months] ?? `${grid.months} months`;
+  return grid.stepMs === WEEK_MS ? "week" : `period of ${intervalText(grid.stepMs)}`;
+}
+
+/** Labels on the first day or the first weekday of their months. */
+function monthsOf({ wallMs }: Labels): Grid | undefined {
+  if (wallMs[1] - wallMs[0] < 3 * WEEK_MS) return undefined;
+  const dates = Array.from(wallMs, (ms) => new Date(ms));
+  const steps = stepsOf(Float64Array.from(dates, (date) => 12 * date.getUTCFullYear() + date.getUTCMonth()));
+  const isFirst = (date: Date): boolean => date.getUTCDate() <= (date.getUTCDay() === 1 ? 3 : 1);
+  if (shareOf(dates, isFirst) < MOST || shareOf(steps, (step) => step > 0) < MOST) return undefined;
+  const months = steps.reduce(greatestCommonDivisor, 12);
+  if (steps.length === 1) return steps[0] === 1 ? { months } : undefined;
+  return { months: months % 3 === 0 || steps.every((step) => step === months) ? months : 1 };
+}
+
+/** Labels that follow each other at one step, but for nights, weekends and other gaps. */
+function steadyGridOf({ startMs, wallMs }: Labels): Grid | undefined {
+  const [stepMs, count] = commonestOf(stepsOf(wallMs).map((ms) => withoutClockChange(ms)));
+  const share = count / (wallMs.length - 1);
+  if (stepMs < 1_000 || shareOf(startMs, (ms) => isRound(ms, stepMs)) < MOST) return undefined;
+  if (stepMs < DAY_MS) {
+    // A session may have only two periods. Then they are an even part of a day.
+    const shareMin = DAY_MS % stepMs === 0 ? 1 / 3 : 0.6;
+    return count >= REPEATS_MIN && share >= shareMin ? { stepMs } : undefined;
+  }
+  if (stepMs % WEEK_MS === 0) {
+    const [weekday] = commonestOf(wallMs.map((ms) => weekdayOf(ms)));
+    // pandas names a week after its Sunday or Friday. With a time of day, that is when a weekly figure came out.
+    const beginsWeek = weekday === MONDAY || (weekday < FRIDAY && clockOf(wallMs[0]) === 0 && count >= REPEATS_MIN);
+    const hasPace = count >= (stepMs === WEEK_MS ? 1 : 2) && share >= MOST;
+    return beginsWeek && hasPace ? { stepMs } : undefined;
+  }
+  const hasPace = count >= (stepMs === DAY_MS ? 2 : REPEATS_MIN) && share >= (stepMs === DAY_MS ? 0.5 : MOST);
+  return hasPace && stepMs % DAY_MS === 0 ? { stepMs } : undefined;
+}
+
+/** Labels of which most are missing, as when only changes are kept, or of which there are only a few so far. */
+function sparseGridOf({ startMs, wallMs }: Labels): Grid | undefined {
+  const stepsMs = stepsOf(startMs);
+  const clocks = new Set(wallMs.map((ms) => clockOf(ms)));
+  const areDaysApart = stepsMs.every((ms) => ms >= DAY_MS - HOUR_MS);
+  if (areDaysApart && clocks.size <= 2) {
+    if (stepsMs.length < 2 || !isRound(startMs[0], DAY_MS)) return undefined;
+    if (shareOf(wallMs, (ms) => weekdayOf(ms) === MONDAY) >= MOST) return { stepMs: WEEK_MS };
+    return shareOf(stepsMs, (ms) => ms <= DAY_MS + HOUR_MS) >= NEIGHBOURS_SHARE ? { stepMs: DAY_MS } : undefined;
+  }
+  // A few whole hours may fit a grid of several hours by chance.
+  const longestMs = Math.max(
+    ...[stepsMs, stepsOf(wallMs).map(Math.abs)].map((all) => all.reduce(greatestCommonDivisor, DAY_MS)),
+  );
+  const isFilled =
+    stepsMs.length > 1 && clockOf(wallMs[0]) % longestMs === 0 && stepsMs.every((ms) => ms === longestMs);
+  const stepMs = stepsMs.length >= 10 || isFilled ? longestMs : stepsMs.reduce(greatestCommonDivisor, HOUR_MS);
+  if (stepMs < 1_000 || !isRound(startMs[0], stepMs)) return undefined;
+  const neighbours = shareOf(stepsMs, (ms) => ms === stepMs);
+  // The times of events are whole minutes or seconds too.
+  if (stepMs < ROUND_MS) return neighbours >= NEIGHBOURS_SHARE ? { stepMs } : undefined;
+  return neighbours > 0 || clocks.size > 3 || stepMs > HOUR_MS ? { stepMs } : undefined;
+}
+
+function isRound(timeMs: number, stepMs: number): boolean {
+  return timeMs % greatestCommonDivisor(stepMs, ROUND_MS) === 0;
+}
+
+/** A step of days is an hour off where the clocks have changed in a zone that the stamps do not name. */
+function withoutClockChange(stepMs: number): number {
+  const daysMs = Math.round(stepMs / DAY_MS) * DAY_MS;
+  return daysMs > 0 && Math.abs(stepMs - daysMs) === HOUR_MS ? daysMs : stepMs;
+}
+
+function monthsAfter(wallMs: number, months: number): number {
+  const start = new Date(wallMs);
+  return Date.UTC(start.getUTCFullYear(), start.getUTCMonth() + months) + clockOf(wallMs);
+}
+
+function stepsOf(sorted: Float64Array): Float64Array {
+  return sorted.subarray(1).map((value, at) => value - sorted[at]);
+}
+
+/** Of values that are equally common, the least. */
+function commonestOf(values: Float64Array): [value: number, count: number] {
+  const sorted = values.toSorted();
+  let best: [number, number] = [0, 0];
+  for (let first = 0, end = 1; end <= sorted.length; end++) {
+    if (sorted[end] === sorted[first]) continue;
+    if (end - first > best[1]) best = [sorted[first], end - first];
+    first = end;
+  }
+  return best;
+}
+
+function shareOf<Item>(items: ArrayLike<Item>, holds: (item: Item) => boolean): number {
+  let count = 0;
+  for (let at = 0; at < items.length; at++) count += Number(holds(items[at]));
+  return count / items.length;
+}

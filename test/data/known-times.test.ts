@@ -1,0 +1,98 @@
+import { writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+
+import { SeriesFile } from "../../src/data/followed/series-file.ts";
+import { type OwnFileOptions, readOwnData } from "../../src/data/own/read-own-data.ts";
+import { timeText } from "../../src/data/time/bar-time.ts";
+import { fileOf } from "./files.ts";
+
+const NEW_YORK = { timeZone: "America/New_York" };
+
+/** When the numbers of a column count, in UTC. */
+async function knownOf(content: string, options?: OwnFileOptions, name = "x"): Promise<string[]> {
+  const { values = [], knownMs = [] } = (await readOwnData(fileOf(content), options)).tables[0].columns.get(name) ?? {};
+  return Array.from(knownMs, (ms) => timeText(ms)).filter((_, row) => !Number.isNaN(values[row]));
+}
+
+const csvOf = (times: string, header = "time"): string =>
+  `${header},x\n${times.replaceAll(/\S+\s*/g, (time) => `${time.trim()},1\n`)}`;
+/** Times of day on 4 March 2024 and, after each bar, on the next day. */
+const inMarch = (clocks: string): string =>
+  clocks
+    .split(" | ")
+    .map((day, at) => day.replaceAll(/\S+/g, (clock) => `2024-03-0${4 + at}T${clock}`))
+    .join(" ");
+
+test.each<[string, string, string, OwnFileOptions?]>([
+  ["one row", inMarch("10:00"), "2024-03-04 10:00"],
+  ["two hours", inMarch("10:00 11:00"), "2024-03-04 12:00"],
+  ["three periods of 4h", inMarch("04:00 08:00 12:00"), "2024-03-04 16:00"],
+  ["a few of the hours", inMarch("03:00 17:00 | 08:00 | 21:00"), "2024-03-06 22:00"],
+  ["sessions of two periods", inMarch("09:30 13:30 | 09:30 13:30 | 09:30 13:30"), "2024-03-06 17:30"],
+  ["a lunch break", inMarch("09:00 10:00 11:00 12:30 13:30 14:30"), "2024-03-04 15:30"],
+  ["a day under its opening", inMarch("09:30 | 09:30 | 09:30"), "2024-03-07 09:30"],
+  ["events", inMarch("10:17 13:42 | 09:05 | 16:00"), "2024-03-06 16:00"],
+  ["the times of writing", inMarch("10:00:03 11:00:03 12:00:03 13:00:03"), "2024-03-04 13:00:03"],
+  ["the last minutes of hours", inMarch("10:59 11:59 12:59 13:59"), "2024-03-04 13:59"],
+  ["weekly releases", "2024-03-07T13:30 2024-03-14T13:30 2024-03-21T13:30 2024-03-28T13:30", "2024-03-28 13:30"],
+  ["one first of a month", "2024-06-01", "2024-06-02 00:00"],
+  ["first days", "2024-01-01 2024-02-01", "2024-03-01 00:00"],
+  ["first weekdays", "2024-04-01 2024-05-01 2024-06-03", "2024-07-01 00:00"],
+  ["first days of quarters", "2024-01-01 2024-04-01 2024-10-01", "2025-01-01 00:00"],
+  ["first days of years", "1968-01-01 1969-01-01 1970-01-01", "1971-01-01 00:00"],
+  ["last days", "2024-01-31 2024-02-29 2024-03-31", "2024-04-01 00:00"],
+  ["Mondays", "2024-03-04 2024-03-11", "2024-03-18 00:00"],
+  ["some Mondays", "2024-01-08 2024-02-12 2024-03-11", "2024-03-18 00:00"],
+  ["Sundays", "2024-03-03 2024-03-10 2024-03-17 2024-03-24", "2024-03-25 00:00"],
+  ["Fridays", "2024-03-01 2024-03-08 2024-03-15 2024-03-22", "2024-03-23 00:00"],
+  ["meetings on Wednesdays", "2024-01-31 2024-03-20 2024-05-01 2024-06-12 2024-07-31", "2024-08-01 00:00"],
+  ["every third day", "2024-03-01 2024-03-04 2024-03-07 2024-03-10", "2024-03-13 00:00"],
+  ["months in a zone", "2024-09-01 2024-10-01 2024-11-01", "2024-12-01 05:00", NEW_YORK],
+  ["a day of 25 hours", "2024-03-01T00:00-05:00 2024-11-03T00:00-04:00", "2024-11-04 05:00"],
+  ["months in a rare zone", "2024-05-01T00:00+09:30 2024-06-01T00:00+09:30", "2024-06-30 14:30"],
+  ["months that have lost their zone", "2023-12-31T15:00Z 2024-01-31T15:00Z 2024-02-29T15:00Z", "2024-03-31 15:00"],
+  ["dates beside markets", "2024-03-04", "2024-03-05 05:00", { marketZones: ["Asia/Tokyo", "America/New_York"] }],
+  ["hours with a delay", inMarch("10:00 11:00"), "2024-03-04 12:05", { delayMs: 300_000 }],
+])("the last number of %s", async (_, times, known, options = {}) => {
+  expect((await knownOf(csvOf(times), options)).at(-1)).toBe(known);
+});
+
+test.each(["known_at", "close_time", "created_at"])("hours under %s count from their time", async (header) => {
+  expect(await knownOf(csvOf(inMarch("10:00Z 11:00Z"), header))).toEqual(["2024-03-04 10:00", "2024-03-04 11:00"]);
+});
+
+test("known_at overrides a grid, and a text keeps its time", async () => {
+  const content = "time,known_at,x,title\n2024-03-04T10:00,2024-03-04T10:05,1,a\n2024-03-04T11:00,,2,b\n";
+  expect(await knownOf(content)).toEqual(["2024-03-04 10:05", "2024-03-04 12:00"]);
+  const [{ textKnownMs }] = (await readOwnData(fileOf(content))).tables;
+  expect(timeText(textKnownMs[1])).toBe("2024-03-04 11:00");
+});
+
+test("a column or a symbol may have longer periods than its table", async () => {
+  const days = Array.from({ length: 100 }, (_, day) => timeText(Date.UTC(2024, 0, 1 + day)).slice(0, 10));
+  const wide = `date,x,y\n${days.map((day) => `${day},${day.endsWith("01") ? 1 : ""},1\n`).join("")}`;
+  expect([(await knownOf(wide))[0], (await knownOf(wide, {}, "y"))[0]]).toEqual([
+    "2024-02-01 00:00",
+    "2024-01-02 00:00",
+  ]);
+  const long = `date,symbol,x\n${days.map((day) => `${day.endsWith("01") ? `${day},A,1\n` : ""}${day},B,1\n`).join("")}`;
+  expect((await knownOf(long)).slice(0, 2)).toEqual(["2024-02-01 00:00", "2024-01-02 00:00"]);
+});
+
+test("times of day without a zone are refused beside a market that has one", async () => {
+  const marketZones = ["Asia/Tokyo"];
+  await expect(knownOf(csvOf(inMarch("10:17")), { marketZones })).rejects.toThrow("--time-zone Asia/Tokyo");
+  expect(await knownOf(csvOf(inMarch("10:17")), { marketZones, timeZone: "UTC" })).toEqual(["2024-03-04 10:17"]);
+});
+
+test("a followed file that holds only its newest row keeps the grid of the earlier ones", async () => {
+  const path = fileOf("");
+  const file = new SeriesFile({ path });
+  const known: string[] = [];
+  for (const [at, time] of inMarch("21:00 22:00 23:00 | 00:00").split(" ").entries()) {
+    writeFileSync(path, `time,x\n${time},${10 ** at}\n`);
+    await file.refresh();
+    known.push(timeText(file.tables[0].columns.get("x")?.knownMs[0] ?? 0).slice(-5));
+  }
+  expect(known).toEqual(["21:00", "23:00", "00:00", "01:00"]);
+});
