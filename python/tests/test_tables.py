@@ -156,7 +156,7 @@ def test_shared_columns_are_computed_once_and_cannot_be_spoilt(capfd: pytest.Cap
         (weights("c.close", "size = {'qty': 1}"), "size is for a table with signals"),
         (weights("c.close.rename(columns={'A': 'B'})"), "the candles have no symbol B"),
         (weights("(0 * c.close).resample('1D').last()"), "no candle opens at 2024-01-01 00:00"),
-        (weights("(0 * c.close).tz_localize(None)"), "expected the candles' times, in UTC"),
+        (weights("(0 * c.close).tz_localize(None)"), "expected the candles' times, with their zone"),
         (weights("c.close / 0"), "found inf for A at 2024-01-01 01:00"),
     ],
 )

@@ -91,10 +91,10 @@ export const weightsByHandlers: AgentFactory<never> = onBarsOf(
       const [{ openMs }] = bars;
       const { seed, rate, tolerance } = parameters;
       if (chance(openMs, "S9", seed, 0) >= rate) return;
-      const rising = bars.filter(({ open, close }) => close >= open);
+      const rising = bars.filter(({ open, close }) => close > open);
       const weightOf = (symbol: string): number => (Math.floor(8 * chance(openMs, symbol, seed, 1)) - 3) / 20;
       const weights = rising.map(({ market: { symbol } }) => [symbol, weightOf(symbol)] as const);
-      if (weights.length > 0) agent.target(Object.fromEntries(weights), { tolerance });
+      if (weights.length > 0) agent.target(Object.fromEntries(weights), { tolerance, late: "trade" });
     },
   })),
   BARS,

@@ -13,5 +13,5 @@ class RandomWeights(TableStrategy):
 
     def weights(self, candles):
         drawn = pd.DataFrame({each: chance(candles.index, each, self.seed, 1) for each in candles.close}, candles.index)
-        weights = (np.floor(8 * drawn) - 3).where((candles.close >= candles.open) & (candles.in_universe == 1)) / 20
+        weights = (np.floor(8 * drawn) - 3).where((candles.close > candles.open) & (candles.in_universe == 1)) / 20
         return weights[chance(candles.index, "S9", self.seed, 0) < self.rate]

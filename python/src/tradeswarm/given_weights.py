@@ -38,13 +38,16 @@ def class_of_weights(weights: Table, options: Mapping[str, Any], data: object) -
     frame = _by_symbol(_wide(weights), [market.symbol for market in markets])
     given = _as_times(frame.index)
     times = _openings_of_days(given, markets)
+    has_dates = times is not None
     if times is None:
         times = _times_in_utc(given, options.get("time_zone"), data)
         _check_ends(times, markets)
-    return _class_holding(times.as_unit("ns").to_numpy("datetime64[ns]"), list(frame.columns), _numbers(frame))
+    return _class_holding(
+        times.as_unit("ns").to_numpy("datetime64[ns]"), list(frame.columns), _numbers(frame), has_dates
+    )
 
 
-def _class_holding(times: Any, symbols: list[str], numbers: Any) -> type[TableStrategy]:
+def _class_holding(times: Any, symbols: list[str], numbers: Any, has_dates: bool) -> type[TableStrategy]:
     """The class is stored with the run, so it uses nothing of this module."""
 
     class Weights(TableStrategy):
@@ -52,9 +55,11 @@ def _class_holding(times: Any, symbols: list[str], numbers: Any) -> type[TableSt
             self.tolerance = tolerance
 
         def weights(self, candles: pd.DataFrame) -> pd.DataFrame:
-            opening = pd.DatetimeIndex(candles.index).tz_convert(None).to_numpy()
+            index = pd.DatetimeIndex(candles.index)
+            opening = (index.tz_localize(None).normalize() if has_dates else index.tz_convert(None)).to_numpy()
             kept = (times >= opening[0]) & (times <= opening[-1]) if len(opening) else slice(0)
-            return pd.DataFrame(numbers[kept], pd.DatetimeIndex(times[kept], tz="UTC"), symbols)
+            rows = index[opening.searchsorted(times[kept])] if has_dates else pd.DatetimeIndex(times[kept], tz="UTC")
+            return pd.DataFrame(numbers[kept], rows, symbols)
 
     return Weights
 
@@ -115,8 +120,7 @@ def _openings_of_days(times: pd.DatetimeIndex, markets: Sequence[CandleTimes]) -
         if len(opening) < 2 or (opening[1:] - opening[:-1]).min() < pd.Timedelta(hours=23):
             return None
         local = opening.tz_convert(market.time_zone).tz_localize(None)
-        openings.append(pd.Series(opening, (local + _EVENING).normalize()))
-    # Where markets differ, a row waits for the one that closes last.
+        openings.append((local + _EVENING).normalize().to_series())
     by_day = pd.concat(openings).groupby(level=0).max()
     steps = by_day.index.to_series().diff()
     # A week or a month may be stamped with any of its days.

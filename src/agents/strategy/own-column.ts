@@ -36,7 +36,7 @@ export interface ColumnRequest {
   readonly staleAfterMs: number | undefined;
   /** Set by a reader that takes numbers or text, whichever the file has. */
   readonly mayHoldText?: boolean;
-  /** Set for a column that a table gets in its frame and does not name. Its age then denies nothing. */
+  /** Set for a column that a table does not name, or gets with its gaps. Its age then denies nothing. */
   readonly isSpare?: boolean;
 }
 

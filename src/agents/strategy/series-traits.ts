@@ -1,4 +1,5 @@
 import type { PeriodOf } from "../../core/bar-interval.ts";
+import type { TradingDays } from "../../core/trading-days.ts";
 
 export interface SeriesTraits {
   readonly periodOf: PeriodOf;
@@ -6,4 +7,10 @@ export interface SeriesTraits {
   readonly lastCloseBy?: ((endMs: number) => number) | undefined;
   /** Whether it has splits, dividends or rolls. */
   readonly isAdjusted: boolean;
+  /** The zone in which a table shows the market's times. UTC if left out. */
+  readonly timeZone?: string | undefined;
+  /** The days that give the market's bars their dates. Those of UTC if left out. */
+  readonly days?: TradingDays | undefined;
+  /** In a backtest: the opening of the market's last row, if its data ends while that of others goes on. */
+  readonly delistedMs?: number | undefined;
 }

@@ -86,6 +86,15 @@ export class BacktestColumns {
     return this.read.filter((name) => extra.includes(name) || !isVendorColumn(name));
   }
 
+  /** The columns that stand beside the candles, and whose values count from their own candles' closes. */
+  get besideCandles(): string[] {
+    if (this.#recorded !== undefined) return [];
+    const tables = this.#sources.flatMap((source) => [...(source.further?.values() ?? [])]);
+    const dated = tables.flatMap(({ names, knownAt }) => (knownAt === undefined ? [] : names));
+    const others = new Set([...extraNames(this.#sources), ...dated]);
+    return this.#names.filter((name) => !others.has(name));
+  }
+
   /** Whether the name stands for a plot of a swarm's member. A file's column of that name comes first. */
   isOfMember(name: string): boolean {
     return memberColumnOf(name) !== undefined && !this.#names.includes(name);
@@ -236,7 +245,7 @@ class WatchedColumn implements OwnColumn {
   constructor(column: AsOfColumn, request: ColumnRequest, { startMs, findsStaleness }: Watch) {
     this.request = request;
     this.#column = column;
-    this.#findsStaleness = findsStaleness;
+    this.#findsStaleness = findsStaleness && request.isSpare !== true;
     this.#countedMs = startMs;
   }
 

@@ -77,7 +77,7 @@ export class PythonTables implements TableSource {
       const { buffer, byteOffset, length } = boundedFile(file, BytesMax.table);
       const numbers = new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
       const rows = numbers.length / (symbols.length + 1);
-      return { ...reply, openMs: numbers.subarray(0, rows), weights: numbers.subarray(rows) };
+      return { ...reply, rowMs: numbers.subarray(0, rows), weights: numbers.subarray(rows) };
     });
     this.#weights = { symbols, table };
     return table;
@@ -87,7 +87,7 @@ export class PythonTables implements TableSource {
     const { parameters, startMs, ownColumns } = job;
     this.#choose(parameters, candles);
     const symbols = candles.map(({ symbol }) => symbol);
-    const firstMs = candles.map(({ openMs, closeMs }) => openMs[closeMs.findIndex((ms) => ms > startMs)] ?? null);
+    const firstMs = candles.map(({ rowMs, closeMs }) => rowMs[closeMs.findIndex((ms) => ms > startMs)] ?? null);
     const request = { kind: "check", parameters, symbols, firstMs, ownColumns, isThorough } as const;
     // The check keeps its own time.
     return this.python.ask(request) as TableOutcomes;
@@ -106,8 +106,8 @@ export class PythonTables implements TableSource {
     this.#weights = undefined;
     for (const { symbol } of fresh) this.#signals.delete(symbol);
     withScratchFile((file) => {
-      for (const { openMs, columns } of fresh)
-        for (const numbers of [openMs, ...columns.values()]) writeFileSync(file, numbers, { flag: "a" });
+      for (const { rowMs, columns } of fresh)
+        for (const numbers of [rowMs, ...columns.values()]) writeFileSync(file, numbers, { flag: "a" });
       this.#ask({ kind: "candles", file, markets: fresh.map((each) => descriptionOf(each)) });
     });
     for (const each of fresh) this.#sent.set(each.symbol, each);
@@ -118,14 +118,16 @@ export class PythonTables implements TableSource {
   }
 }
 
-function descriptionOf({ symbol, market, openMs, columns, adjustments }: Candles): object {
+function descriptionOf(candles: Candles): object {
+  const { symbol, market, timeZone, hasDates, isDelisted, rowMs, columns, adjustments } = candles;
   const { base, quote } = market.instrument;
-  return { symbol, base, quote, count: openMs.length, columns: [...columns.keys()], adjustments };
+  const ofRows = { count: rowMs.length, columns: [...columns.keys()], adjustments };
+  return { symbol, base, quote, timeZone, hasDates, isDelisted, ...ofRows };
 }
 
 function areEqual(candles: Candles, other: Candles | undefined): boolean {
   if (other === undefined || !isDeepStrictEqual(descriptionOf(candles), descriptionOf(other))) return false;
-  return isDeepStrictEqual([candles.openMs, ...candles.columns.values()], [other.openMs, ...other.columns.values()]);
+  return isDeepStrictEqual([candles.rowMs, ...candles.columns.values()], [other.rowMs, ...other.columns.values()]);
 }
 
 function signalTableOf({ prices, tags, plots, notice }: SignalsReply, bytes: Buffer, rows: number): SignalTable {

@@ -27,6 +27,7 @@ class FreqtradeTable(TableStrategy):
     _passed_over: ClassVar[list[str]]
     _refuses_near_misses = False
     _history_setting = "startup_candle_count"
+    _time_zone = "UTC"
 
     def __init__(self, **parameters: object) -> None:
         self._configured = self._as_written.variant(parameters)

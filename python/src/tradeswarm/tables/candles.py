@@ -1,8 +1,8 @@
-"""The frames that a table's function gets."""
+"""The frames that a table's function gets. The engine says which row each bar belongs to, in row-times.ts."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -14,7 +14,10 @@ from .shared import SharedColumns
 Numbers = NDArray[np.float64]
 
 _PRICE_COLUMNS = slice(0, 4)
+_CLOSE_COLUMN = 3
 _VOLUME_COLUMN = 4
+_SEASONS = ("2024-01-01", "2024-07-01")
+"""Between them, these days show both offsets of a zone that has summer time."""
 _COPIES_ON_WRITE = int(pd.__version__.split(".")[0]) >= 3
 
 
@@ -35,16 +38,21 @@ class MarketRows:
     """Its `symbol`, `base` and `quote`."""
     names: Sequence[str]
     numbers: Numbers
-    """The opening times in milliseconds, and then each of the named columns."""
+    """The times of their rows in milliseconds, and then each of the named columns."""
     adjustments: Sequence[Adjustment] = field(default_factory=list)
+    time_zone: str = "UTC"
+    has_dates: bool = False
+    """Whether the times are trading days, each written as its midnight in UTC. If not, they are the bars' openings."""
+    is_delisted: bool = False
+    """Whether it has no prices after its last bar. If not, it is only closed then."""
 
     @property
-    def open_ms(self) -> Numbers:
+    def row_ms(self) -> Numbers:
         times: Numbers = self.numbers[0]
         return times
 
     def adjusted(self, first_row: int, end_row: int, until_ms: float) -> Numbers:
-        """The columns of these rows as they read after all actions up to the bar that opens at this time."""
+        """The columns of these rows as they read after all actions up to the row of this time."""
         columns = self.numbers[1:, first_row:end_row]
         actions = self._adjustments_between(first_row, until_ms)
         if actions:
@@ -62,7 +70,7 @@ class MarketRows:
         return prices
 
     def _adjustments_between(self, first_row: int, until_ms: float) -> list[Adjustment]:
-        end_row = int(np.searchsorted(self.open_ms, until_ms, "right")) if self.adjustments else 0
+        end_row = int(np.searchsorted(self.row_ms, until_ms, "right")) if self.adjustments else 0
         return [each for each in self.adjustments if first_row < each.row < end_row]
 
 
@@ -81,21 +89,25 @@ class Cut(NamedTuple):
 
 
 class Candles:
-    """The bars of one market for `signals`, or of several side by side for `weights`."""
+    """The bars of one market for `signals`, or of several side by side for `weights`.
 
-    def __init__(self, markets: Sequence[MarketRows], *, is_wide: bool) -> None:
+    A row is a bar's opening, or for bars of whole days the midnight of its trading day. The index is in `time_zone`.
+    By default that is the markets' zone, or UTC if their clocks differ.
+    """
+
+    def __init__(self, markets: Sequence[MarketRows], *, is_wide: bool, time_zone: str | None = None) -> None:
         self.markets = markets
         self.is_wide = is_wide
         self.symbols = [market.attrs["symbol"] for market in markets]
-        self.open_ms: Numbers = markets[0].open_ms
-        if not all(np.array_equal(market.open_ms, self.open_ms) for market in markets[1:]):
-            self.open_ms = np.unique(np.concatenate([market.open_ms for market in markets]))
-        nanoseconds = (self.open_ms.astype(np.int64) * 1_000_000).view("datetime64[ns]")
-        self.index = pd.DatetimeIndex(nanoseconds, name="time").tz_localize("UTC")
+        self.row_ms: Numbers = markets[0].row_ms
+        if not all(np.array_equal(market.row_ms, self.row_ms) for market in markets[1:]):
+            self.row_ms = np.unique(np.concatenate([market.row_ms for market in markets]))
+        self.time_zone = time_zone or _shared_zone(tuple(market.time_zone for market in markets))
+        self.index = _index_of(self.row_ms, self.time_zone, has_dates=markets[0].has_dates)
         self.is_adjusted = any(market.adjustments for market in markets)
 
     def __len__(self) -> int:
-        return len(self.open_ms)
+        return len(self.row_ms)
 
     @cached_property
     def whole(self) -> Cut:
@@ -111,7 +123,7 @@ class Candles:
         return Cut(frame, first_row, self.whole.until_ms, SharedColumns(frame))
 
     def _new_cut(self, first_row: int, end_row: int) -> Cut:
-        times = self.open_ms[first_row:end_row]
+        times = self.row_ms[first_row:end_row]
         until_ms = float(times[-1]) if len(times) else 0.0
         first = self.markets[0]
         if self.is_wide:
@@ -130,9 +142,41 @@ class Candles:
         names = self.markets[0].names
         values = np.full((len(names), len(self.markets), len(times)), np.nan)
         for at, market in enumerate(self.markets if len(times) else []):
-            first_row = int(np.searchsorted(market.open_ms, times[0]))
-            end_row = int(np.searchsorted(market.open_ms, until_ms, "right"))
-            is_full = end_row - first_row == len(times)
-            rows: Any = slice(None) if is_full else np.searchsorted(times, market.open_ms[first_row:end_row])
-            values[:, at][:, rows] = market.adjusted(first_row, end_row, until_ms)
+            _fill(values[:, at], market, times, until_ms)
         return values.reshape(len(names) * len(self.markets), len(times))
+
+
+def _fill(values: Numbers, market: MarketRows, times: Numbers, until_ms: float) -> None:
+    """Write a market's columns for these rows. While it is closed, it keeps its last close and nothing is traded."""
+    first_row = max(0, int(np.searchsorted(market.row_ms, times[0], "right")) - 1)
+    end_row = int(np.searchsorted(market.row_ms, until_ms, "right"))
+    own_times = market.row_ms[first_row:end_row]
+    columns = market.adjusted(first_row, end_row, until_ms)
+    if np.array_equal(own_times, times):
+        values[:] = columns
+        return
+
+    latest = np.searchsorted(own_times, times, "right") - 1
+    is_listed = latest >= 0
+    if market.is_delisted:
+        is_listed &= times <= market.row_ms[-1]
+    values[:, is_listed] = columns[:, latest[is_listed]]
+    closed = np.flatnonzero(is_listed)[own_times[latest[is_listed]] != times[is_listed]]
+    values[_PRICE_COLUMNS, closed] = values[_CLOSE_COLUMN, closed]
+    for at, name in enumerate(market.names):
+        if name == "funding_paid" or name.lower().endswith("volume"):
+            values[at, closed] *= 0
+
+
+@cache
+def _shared_zone(zones: tuple[str, ...]) -> str:
+    clocks = {tuple(pd.Timestamp(day, tz=zone).utcoffset() for day in _SEASONS) for zone in set(zones)}
+    return zones[0] if len(clocks) == 1 else "UTC"
+
+
+def _index_of(row_ms: Numbers, time_zone: str, *, has_dates: bool) -> pd.DatetimeIndex:
+    times = pd.DatetimeIndex((row_ms.astype(np.int64) * 1_000_000).view("datetime64[ns]"), name="time")
+    if not has_dates:
+        return times.tz_localize("UTC").tz_convert(time_zone)
+    # Some zones change their clocks at midnight.
+    return times.tz_localize(time_zone, ambiguous=np.ones(len(times), bool), nonexistent="shift_forward")

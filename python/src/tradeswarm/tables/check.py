@@ -39,7 +39,7 @@ _NAMES_MAX = 5
 class Subject(NamedTuple):
     candles: Candles
     first_ms: float
-    """The opening of the first bar in the period."""
+    """The time of the first row in the period."""
 
 
 def check_table(
@@ -90,7 +90,7 @@ class _Trial:
         """Test one symbol, or all for weights, and pause after each call."""
         candles = subject.candles
         warm_up = self.table.strategy.bars.warm_up or 0
-        first_row = max(warm_up, int(np.searchsorted(candles.open_ms, subject.first_ms)))
+        first_row = max(warm_up, int(np.searchsorted(candles.row_ms, subject.first_ms)))
         if first_row >= len(candles) - 1:
             return
         whole = decisions_of(self.table, candles, candles.whole)
@@ -235,9 +235,9 @@ def _depends_on(name: str, table: Table, candles: Candles) -> bool:
         markets = [replace(market, numbers=market.numbers.copy()) for market in candles.markets]
         for market in markets:
             market.numbers[1 + market.names.index(name)] = (
-                np.nan if is_blank else random.normal(size=len(market.open_ms))
+                np.nan if is_blank else random.normal(size=len(market.row_ms))
             )
-        changed = Candles(markets, is_wide=candles.is_wide)
+        changed = Candles(markets, is_wide=candles.is_wide, time_zone=candles.time_zone)
         try:
             if decisions_of(table, changed, changed.whole).first_difference(whole, 0, _LEAK_TOLERANCE):
                 return True

@@ -68,17 +68,18 @@ class TableServer:
         for market in request["markets"]:
             names = market["columns"]
             own, numbers = np.split(numbers, [(len(names) + 1) * market["count"]])
-            adjustments = [Adjustment(**each) for each in market["adjustments"]]
-            rows = MarketRows(_attrs_of(market), names, own.reshape(len(names) + 1, market["count"]), adjustments)
-            self._markets[market["symbol"]] = rows
+            self._markets[market["symbol"]] = _rows_of(market, names, own.reshape(len(names) + 1, market["count"]))
             self._candles = {key: each for key, each in self._candles.items() if market["symbol"] not in key}
         return {}
 
     def _candles_of(self, symbols: list[str]) -> Candles:
         key = tuple(symbols)
         if key not in self._candles:
-            self._candles[key] = Candles([self._markets[each] for each in symbols], is_wide=has_weights(self._kind))
+            self._candles[key] = self._joined([self._markets[each] for each in symbols])
         return self._candles[key]
+
+    def _joined(self, markets: list[MarketRows]) -> Candles:
+        return Candles(markets, is_wide=has_weights(self._kind), time_zone=self._kind._time_zone)
 
     def _all_signals(self, table: Table, request: Any) -> dict[str, object]:
         candles = self._candles_of([request["symbol"]])
@@ -96,10 +97,10 @@ class TableServer:
         candles = self._candles_of(request["symbols"])
         weights, blank_rows = table.weights(candles, candles.whole)
         has_weights = ~np.isnan(weights[:, 0])
-        np.concatenate([candles.open_ms[has_weights], weights[has_weights].ravel()]).tofile(request["file"])
+        np.concatenate([candles.row_ms[has_weights], weights[has_weights].ravel()]).tofile(request["file"])
         if len(blank_rows) == 0:
             return {}
-        return {"blankRows": {"count": len(blank_rows), "firstMs": candles.open_ms[blank_rows[0]]}}
+        return {"blankRows": {"count": len(blank_rows), "firstMs": candles.row_ms[blank_rows[0]]}}
 
     def _check(self, table: Table, request: Any) -> dict[str, object]:
         from .check import Subject, check_table
@@ -122,12 +123,12 @@ class TableServer:
             numbers = np.array(part["rows"], float).reshape(-1, len(names) + 1).T
             if not part["isFirst"]:
                 numbers = np.hstack([self._windows[symbol].numbers, numbers])[:, -window_bars:]
-            self._windows[symbol] = MarketRows(_attrs_of(part), names, np.ascontiguousarray(numbers))
+            self._windows[symbol] = _rows_of(part, names, np.ascontiguousarray(numbers))
             self._window_symbols[symbol] = None
         if not request["isWhole"]:
             return {}
 
-        candles = Candles([self._windows[symbol] for symbol in self._window_symbols], is_wide=has_weights(self._kind))
+        candles = self._joined([self._windows[symbol] for symbol in self._window_symbols])
         self._window_symbols = {}
         key = (json.dumps(request["parameters"]), *candles.symbols)
         if key not in self._desk_tables:
@@ -136,13 +137,26 @@ class TableServer:
         window = candles.cut(max(0, len(candles) - table.window), len(candles))
         if not table.has_weights:
             return _last_signals(table, table.signals(candles, window))
-        weights = table.weights(candles, window).rows[-1].tolist()
-        held = {symbol: weight for symbol, weight in zip(candles.symbols, weights, strict=True) if weight != 0}
-        return {} if math.isnan(weights[0]) else {"weights": held}
+        # Where markets keep other hours, one close may complete several rows.
+        rows = table.weights(candles, window).rows
+        is_due = candles.row_ms[window.first_row :] > request.get("decidedMs", -math.inf)
+        due = rows[is_due & ~np.isnan(rows[:, 0])]
+        if len(due) == 0:
+            return {}
+        weights = zip(candles.symbols, due[-1].tolist(), strict=True)
+        return {"weights": {symbol: weight for symbol, weight in weights if weight != 0}}
 
 
-def _attrs_of(market: Any) -> dict[str, str]:
-    return {name: market[name] for name in ("symbol", "base", "quote")}
+def _rows_of(market: Any, names: list[str], numbers: Numbers) -> MarketRows:
+    return MarketRows(
+        attrs={name: market[name] for name in ("symbol", "base", "quote")},
+        names=names,
+        numbers=numbers,
+        adjustments=[Adjustment(**each) for each in market.get("adjustments", [])],
+        time_zone=market["timeZone"],
+        has_dates=market["hasDates"],
+        is_delisted=market["isDelisted"],
+    )
 
 
 def _last_signals(table: Table, signals: Signals) -> dict[str, object]:

@@ -34,6 +34,8 @@ class TableStrategy(Strategy):
     """Whether a column such as `exit_lng` is taken for a mistake."""
     _history_setting: ClassVar[str] = "bars.history"
     """What its user raises to get a longer window."""
+    _time_zone: ClassVar[str | None] = None
+    """The zone of its candles' index, if that is not the market's."""
     _shared_columns: "SharedColumns"
 
     def shared(self, function: Callable[..., Any], *given: object, **options: object) -> Any:

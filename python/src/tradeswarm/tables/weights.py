@@ -63,7 +63,7 @@ def _rows_of(returned: pd.DataFrame, index: "pd.Index[pd.Timestamp]") -> NDArray
     if len(times) == 0:
         return np.zeros(0, np.intp)
     if not isinstance(times, pd.DatetimeIndex) or times.tz is None:
-        raise TypeError(f"weights: expected the candles' times, in UTC, as the index, found {times[0]!r}")
+        raise TypeError(f"weights: expected the candles' times, with their zone, as the index, found {times[0]!r}")
     rows = index.get_indexer(times)
     if (rows < 0).any():
         raise ValueError(f"weights: no candle opens at {times[rows < 0][0]}: keep to the times of candles.index")

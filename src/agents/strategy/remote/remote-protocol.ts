@@ -8,7 +8,8 @@ import type { BarSettings } from "../bar-settings.ts";
 import type { Indicators } from "../indicators/declare-indicators.ts";
 import { priceOf, qtyOf } from "../plain-numbers.ts";
 import type { Market } from "../../market.ts";
-import type { SignalRow, WeightRow } from "../tables/follow-row.ts";
+import type { SignalRow } from "../tables/follow-row.ts";
+import type { WeightRow } from "../tables/follow-weights.ts";
 import type { MadeTable, TableSource } from "../tables/table-source.ts";
 import type { SeriesName } from "./remote-series.ts";
 

@@ -1,4 +1,4 @@
-// What a row of a table makes a strategy do. Every mode goes by this one rule.
+// What a row of signals makes a strategy do. Every mode goes by this one rule.
 import type { Market } from "../../market.ts";
 import type { PlainExits } from "../../new-order.ts";
 import type { RunningAgent } from "../../port.ts";
@@ -15,9 +15,6 @@ export interface SignalRow {
   readonly enterTag?: string | undefined;
   readonly exitTag?: string | undefined;
 }
-
-/** Shares of equity by symbol. A symbol that is left out is closed. */
-export type WeightRow = Readonly<Record<string, number>>;
 
 const EXIT_TAG = "signal";
 

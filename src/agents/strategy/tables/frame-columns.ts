@@ -2,6 +2,8 @@
 import type { Bar } from "../../bar.ts";
 import type { Market } from "../../market.ts";
 import type { StrategyPort } from "../strategy-port.ts";
+import type { Universe } from "../universe.ts";
+import { haveDatesApart, rowTimesOf } from "./row-times.ts";
 
 export const PRICE_COLUMNS = ["open", "high", "low", "close", "volume"] as const;
 const FUNDING_COLUMNS = { funding_rate: "fundingRate", funding_paid: "fundingPaid" } as const;
@@ -10,11 +12,23 @@ export const FUNDING_NAMES: readonly string[] = Object.keys(FUNDING_COLUMNS);
 /** A column beside the prices. Its reader gets each bar once, in order, and gives NaN where nothing is known. */
 export type FurtherColumn = readonly [name: string, read: (bar: Bar) => number];
 
-interface Wanted {
+export interface WantedColumns {
   /** See `MadeTable`. */
   readonly words: readonly string[];
   /** The columns of the user's own data that hold numbers. */
   readonly ownColumns: readonly string[];
+  /** Those of them that stand beside the candles. Their empty cells stay empty. */
+  readonly givenColumns?: readonly string[];
+}
+
+export interface ColumnSource {
+  readonly port: StrategyPort;
+  readonly universe: Universe;
+  readonly market: Market;
+  /** All markets of the frame. */
+  readonly markets: readonly Market[];
+  /** See `ownTimesOf` in a backtest's shared-days.ts. */
+  readonly ownTimeOf?: (timeMs: number) => number;
 }
 
 /** A desk fetches rates only for a strategy that reads them. */
@@ -22,7 +36,9 @@ export function namesFunding(words: readonly string[]): boolean {
   return FUNDING_NAMES.some((name) => words.includes(name));
 }
 
-export function furtherColumnsOf(market: Market, port: StrategyPort, { words, ownColumns }: Wanted): FurtherColumn[] {
+export function furtherColumnsOf(source: ColumnSource, wanted: WantedColumns): FurtherColumn[] {
+  const { port, market, ownTimeOf = (timeMs) => timeMs } = source;
+  const { words, ownColumns, givenColumns = [] } = wanted;
   const columns = new Map<string, FurtherColumn[1]>();
   for (const [name, field] of Object.entries(FUNDING_COLUMNS))
     if (words.includes(name)) columns.set(name, (bar) => bar[field] ?? NaN);
@@ -30,12 +46,27 @@ export function furtherColumnsOf(market: Market, port: StrategyPort, { words, ow
     columns.set("in_universe", ({ closeMs }) => Number(port.isMember?.(market, closeMs - 1) ?? true));
   // A table that names none of them may still read them all, as a model's features.
   const named = ownColumns.filter((name) => words.includes(nameInFrame(name)));
+  const latestMsOf = latestNewsOf(source);
   for (const name of ownColumns) {
-    const isSpare = named.length > 0 && !named.includes(name);
+    const isGiven = givenColumns.includes(name);
+    const isSpare = isGiven || (named.length > 0 && !named.includes(name));
     const column = port.openColumn?.({ name, market, staleAfterMs: undefined, isSpare });
-    columns.set(nameInFrame(name), ({ closeMs }) => column?.at(closeMs)?.value ?? NaN);
+    columns.set(nameInFrame(name), ({ openMs, closeMs }) => {
+      if (!isGiven) return column?.at(Math.min(ownTimeOf(closeMs), latestMsOf(closeMs)))?.value ?? NaN;
+      const known = column?.at(ownTimeOf(closeMs));
+      return known !== undefined && known.sinceMs > ownTimeOf(openMs) ? known.value : NaN;
+    });
   }
   return [...columns];
+}
+
+/**
+ * Asia opens at midnight in UTC, while America's candles are still open. So a row that several zones share shows no news
+ * from after its date has ended in UTC. @returns a function from a bar's close to that time
+ */
+function latestNewsOf({ universe, market, markets }: ColumnSource): (closeMs: number) => number {
+  if (!haveDatesApart(universe, markets)) return () => Infinity;
+  return rowTimesOf(universe, market);
 }
 
 /** A file of `--extra-data` may hold candles too. */

@@ -1,4 +1,4 @@
-import { assert } from "../../../core/assert.ts";
+import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import type { Bar } from "../../bar.ts";
 import type { OwnHandlers, OwnSetup } from "../../define-agent.ts";
 import { INNER } from "../../guard/checked-strategy.ts";
@@ -6,18 +6,25 @@ import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import type { RunningAgent } from "../../port.ts";
 import type { Loaded, Progress, RemoteRequest } from "../remote/remote-protocol.ts";
-import { RunningStrategy } from "../running-strategy.ts";
-import { exitsOf, followRow, type SignalRow, stillMissed, type WeightRow } from "./follow-row.ts";
+import { unixMsOf } from "../strategy-port.ts";
+import { dueRowsOf } from "./due-rows.ts";
+import { exitsOf, followRow, type SignalRow, stillMissed } from "./follow-row.ts";
+import { followWeights, opensMsOf, strategyOf, type WeightRow } from "./follow-weights.ts";
 import { namesFunding } from "./frame-columns.ts";
 import { checkTerms } from "./table-terms.ts";
 import type { MadeTable } from "./table-source.ts";
 import { TableWindows, type WindowPart } from "./table-windows.ts";
 import { followerOf, type TableFollower } from "./whole-table.ts";
 
-/** What rows have asked for while orders were off. It is saved, so that a second crash loses nothing. */
+/** After a restart, the markets' hours are known only once the past has been loaded. */
+const LOADING_MS = 1_000;
+
+/** What rows have asked for while orders were off, or a market was closed. It is saved, so that a second crash loses nothing. */
 interface Missed {
   readonly missedExits?: number;
   readonly missedWeights?: WeightRow;
+  /** Set if only these symbols are still to be moved to those weights, at their next openings. */
+  readonly waitingSymbols?: readonly string[];
 }
 
 type Begin = (agent: RunningAgent, request: RemoteRequest) => void;
@@ -32,9 +39,12 @@ export class TableProxy {
   readonly #market: Market;
   readonly #parameters: unknown;
   #follower: TableFollower | undefined;
-  #windows: { readonly bars: TableWindows; readonly strategy: RunningStrategy } | undefined;
+  #windows: TableWindows | undefined;
   /** Of the close that is being decided. */
   #unsentPages: WindowPart[][] = [];
+  /** The rows up to this time were decided at earlier closes. */
+  #decidedMs = -Infinity;
+  #openingTimer: number | undefined;
 
   /**
    * @param ownColumns as a desk has listed them. A backtest is asked at the start, since it answers at once.
@@ -53,11 +63,14 @@ export class TableProxy {
     const hasWeights = loaded.handlers.includes("onBars");
     const onBars = (agent: RunningAgent, bars: readonly Bar[]): void => {
       if (this.#follower !== undefined) this.#follower.onClose(agent, bars);
-      else if (this.#needsRow(agent, hasWeights)) begin(agent, this.#firstRequest(agent));
+      else if (this.#needsRow(agent, hasWeights) && this.#takePages(agent, hasWeights))
+        begin(agent, this.#nextRequest());
     };
     return {
       onStart: (agent) => this.#start(agent, hasWeights),
-      ...(hasWeights ? { onBars } : { onBar: (agent, bar) => onBars(agent, [bar]) }),
+      ...(hasWeights
+        ? { onBars, onTimer: (agent) => this.#onOpening(agent) }
+        : { onBar: (agent, bar) => onBars(agent, [bar]) }),
     };
   }
 
@@ -78,34 +91,41 @@ export class TableProxy {
       this.#follower = followerOf(port.table, this.#made.terms, hosted);
       return;
     }
-    const { strategy } = hosted;
-    assert(strategy instanceof RunningStrategy, "a table is a strategy");
-    const { universe } = strategy;
+    const { universe } = strategyOf(hosted);
     const { words } = this.#made;
     if (namesFunding(words)) universe.readsFunding = "fundingPaid";
     let ownColumns = this.#ownColumns ?? [];
     if (this.#ownColumns === undefined) port.listColumns(words, (names) => void (ownColumns = names));
     const markets = hasWeights ? universe.markets : [this.#market];
-    this.#windows = { strategy, bars: new TableWindows(universe, markets, port, { words, ownColumns }) };
+    this.#windows = new TableWindows(hosted, markets, { words, ownColumns });
+    if ((agent.state as Missed).waitingSymbols !== undefined) this.#wakeIn(agent, LOADING_MS);
   }
 
   /** Entries on missed rows are dropped, so those matter only to a strategy with something to close. */
   #needsRow(agent: RunningAgent, hasWeights: boolean): boolean {
-    const mode = this.#windows?.strategy.mode;
+    const { mode } = strategyOf(hostedOf(agent));
     if (mode !== "catchUp") return mode === "live";
     return hasWeights || agent.position(this.#market) !== 0 || agent.orders.length > 0;
   }
 
-  #firstRequest(agent: RunningAgent): RemoteRequest {
-    this.#unsentPages = this.#windows?.bars.takePages((market) => agent.history(market)) ?? [];
-    return this.#nextRequest();
+  /** @returns false if this close completes no row, since another market's bar of that row is still open */
+  #takePages(agent: RunningAgent, hasWeights: boolean): boolean {
+    const hosted = hostedOf(agent);
+    const markets = hasWeights ? strategyOf(hosted).universe.markets : [this.#market];
+    const histories = new Map(markets.map((market) => [market, agent.history(market)]));
+    const due = hasWeights ? dueRowsOf(hosted, histories) : { afterMs: -Infinity, lastMs: Infinity };
+    if (due === undefined) return false;
+    this.#decidedMs = due.afterMs;
+    this.#unsentPages = this.#windows?.takePages(histories, due.lastMs) ?? [];
+    return true;
   }
 
   #nextRequest(): RemoteRequest {
     return {
       kind: "window",
       parameters: this.#parameters,
-      columns: this.#windows?.bars.columnNames,
+      columns: this.#windows?.columnNames,
+      ...(this.#decidedMs > -Infinity && { decidedMs: this.#decidedMs }),
       parts: this.#unsentPages.shift(),
       isWhole: this.#unsentPages.length === 0,
     };
@@ -122,15 +142,38 @@ export class TableProxy {
   }
 
   #takeWeights(agent: RunningAgent, weights: WeightRow | undefined): void {
-    const { missedWeights } = agent.state as Missed;
-    const due = weights ?? missedWeights;
+    const { missedWeights, waitingSymbols } = agent.state as Missed;
+    const due = weights ?? (waitingSymbols === undefined ? missedWeights : undefined);
     if (due === undefined) return;
-    if (agent.isWarmingUp) {
-      agent.state = { missedWeights: due };
+    if (agent.isWarmingUp) agent.state = { missedWeights: due };
+    else this.#trade(agent, due, undefined);
+  }
+
+  #onOpening(agent: RunningAgent): void {
+    const { missedWeights, waitingSymbols } = agent.state as Missed;
+    this.#openingTimer = undefined;
+    if (missedWeights === undefined || waitingSymbols === undefined) return;
+    if (agent.isWarmingUp) this.#wakeIn(agent, LOADING_MS);
+    else this.#trade(agent, missedWeights, waitingSymbols);
+  }
+
+  #trade(agent: RunningAgent, weights: WeightRow, symbols: readonly string[] | undefined): void {
+    const hosted = hostedOf(agent);
+    const waitingSymbols = followWeights(hosted, { weights, symbols, tolerance: this.#made.terms.tolerance });
+    if (waitingSymbols.length === 0) {
+      if ((agent.state as Missed).missedWeights !== undefined) agent.state = {};
       return;
     }
-    agent.target(due, { tolerance: this.#made.terms.tolerance });
-    if (missedWeights !== undefined) agent.state = {};
+    agent.state = { missedWeights: weights, waitingSymbols };
+    const { universe } = strategyOf(hosted);
+    const waiting = universe.markets.filter((market) => waitingSymbols.includes(universe.nameOf(market)));
+    const waitsMs = waiting.map((market) => opensMsOf(hosted, market) - unixMsOf(hosted.host));
+    this.#wakeIn(agent, Math.min(...waitsMs.filter((waitMs) => waitMs > 0)));
+  }
+
+  #wakeIn(agent: RunningAgent, delayMs: number): void {
+    if (this.#openingTimer !== undefined) agent.cancelTimer(this.#openingTimer);
+    this.#openingTimer = agent.setTimer(delayMs * NS_PER_MILLISECOND);
   }
 }
 

@@ -1,14 +1,19 @@
 // What a table's function gets in a backtest, and what it gives.
 import type { Market } from "../../market.ts";
 import type { Adjustment } from "../adjustment.ts";
+import type { RowClock } from "./row-times.ts";
 
 /** All closed bars of a market up to the end of a backtest's period. */
-export interface Candles {
+export interface Candles extends RowClock {
   readonly market: Market;
   /** As the strategy calls the market. */
   readonly symbol: string;
   readonly openMs: Float64Array;
   readonly closeMs: Float64Array;
+  /** The time of each bar's row, by `rowTimesOf`. */
+  readonly rowMs: Float64Array;
+  /** Whether it has no prices after its last bar. If not, it is only closed then. */
+  readonly isDelisted: boolean;
   /** Four prices and the volume, as they were at each close, and then the other columns. */
   readonly columns: ReadonlyMap<string, Float64Array>;
   /** Each restates the rows before its own. */
@@ -37,7 +42,7 @@ export interface SignalTable {
 
 /** It has only the rows with weights. */
 export interface WeightTable {
-  readonly openMs: Float64Array;
+  readonly rowMs: Float64Array;
   /** Row after row, with one for each market. */
   readonly weights: Float64Array;
   /** The rows that were all NaN, and so left something held. */

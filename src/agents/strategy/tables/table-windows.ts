@@ -1,38 +1,39 @@
 import type { Bar } from "../../bar.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
-import type { StrategyPort } from "../strategy-port.ts";
-import type { Universe } from "../universe.ts";
-import { type FurtherColumn, furtherColumnsOf, PRICE_COLUMNS } from "./frame-columns.ts";
+import { isDelisted, strategyOf } from "./follow-weights.ts";
+import { type FurtherColumn, furtherColumnsOf, PRICE_COLUMNS, type WantedColumns } from "./frame-columns.ts";
+import { type RowClock, rowClockOf, rowTimesOf } from "./row-times.ts";
 
 /** Keeps a page well below the size of a question. */
 const PAGE_NUMBERS = 30_000;
 
 /** Bars of one market that the other side lacks. */
-export interface WindowPart {
+export interface WindowPart extends RowClock {
   readonly symbol: string;
   readonly base: string;
   readonly quote: string;
+  /** Whether it has no prices after its last bar. If not, it is only closed then. */
+  readonly isDelisted: boolean;
   /** Whether they take the place of those that it has. */
   readonly isFirst: boolean;
-  /** Each has its opening time, and then the columns. */
+  /** Each has the time of its row, and then the columns. */
   readonly rows: readonly (readonly (number | null)[])[];
 }
 
 /** Keeps Python's copy of a table's last bars up to date. Each bar is sent once, unless a split restates it. */
 export class TableWindows {
-  readonly #universe: Universe;
+  readonly #agent: HostedAgent;
   readonly #further = new Map<Market, readonly FurtherColumn[]>();
   /** A series makes new objects of its bars after an adjustment. */
   readonly #lastSent = new Map<Market, Bar | undefined>();
 
-  constructor(
-    universe: Universe,
-    markets: readonly Market[],
-    port: StrategyPort,
-    wanted: Parameters<typeof furtherColumnsOf>[2],
-  ) {
-    this.#universe = universe;
-    for (const market of markets) this.#further.set(market, furtherColumnsOf(market, port, wanted));
+  constructor(agent: HostedAgent, markets: readonly Market[], wanted: WantedColumns) {
+    const { universe } = strategyOf(agent);
+    const { port } = agent.host;
+    this.#agent = agent;
+    for (const market of markets)
+      this.#further.set(market, furtherColumnsOf({ port, universe, market, markets }, wanted));
   }
 
   get columnNames(): string[] {
@@ -40,19 +41,32 @@ export class TableWindows {
     return [...PRICE_COLUMNS, ...further.map(([name]) => name)];
   }
 
-  /** What is new since the last call, in one page or more. Every market has a part, even an empty one. */
-  takePages(historyOf: (market: Market) => readonly Bar[]): WindowPart[][] {
+  /**
+   * What is new since the last call, in one page or more. Every market has a part, even an empty one.
+   * @param lastMs the time of the last row to send
+   */
+  takePages(histories: ReadonlyMap<Market, readonly Bar[]>, lastMs: number): WindowPart[][] {
+    const { universe } = strategyOf(this.#agent);
     const pageRows = Math.max(1, Math.floor(PAGE_NUMBERS / (this.columnNames.length + 1)));
     const pages: WindowPart[][] = [[]];
     let room = pageRows;
     for (const [market, further] of this.#further) {
-      const bars = historyOf(market);
+      const rowMsOf = rowTimesOf(universe, market);
+      const history = histories.get(market) ?? [];
+      const bars = history.slice(0, history.findLastIndex(({ openMs }) => rowMsOf(openMs) <= lastMs) + 1);
       const lastSent = this.#lastSent.get(market);
       const known = bars.findLastIndex((bar) => bar === lastSent) + 1;
       this.#lastSent.set(market, bars.at(-1));
-      const rows = bars.slice(known).map((bar) => rowOf(bar, further));
+      const rows = bars.slice(known).map((bar) => rowOf(bar, rowMsOf(bar.openMs), further));
       const { base, quote } = market.instrument;
-      const named = { symbol: this.#universe.nameOf(market), base, quote };
+      const clock = rowClockOf(universe, market);
+      const named = {
+        symbol: universe.nameOf(market),
+        base,
+        quote,
+        ...clock,
+        isDelisted: isDelisted(this.#agent, market),
+      };
       let isFirst = known === 0;
       do {
         if (room === 0) {
@@ -69,7 +83,7 @@ export class TableWindows {
   }
 }
 
-function rowOf(bar: Bar, further: readonly FurtherColumn[]): (number | null)[] {
-  const numbers = [bar.openMs, ...PRICE_COLUMNS.map((name) => bar[name]), ...further.map(([, read]) => read(bar))];
+function rowOf(bar: Bar, rowMs: number, further: readonly FurtherColumn[]): (number | null)[] {
+  const numbers = [rowMs, ...PRICE_COLUMNS.map((name) => bar[name]), ...further.map(([, read]) => read(bar))];
   return numbers.map((value) => (Number.isFinite(value) ? value : null));
 }

@@ -6,11 +6,9 @@ import type { HostedAgent } from "../../hosted-agent.ts";
 import type { RunningAgent } from "../../port.ts";
 import { unixMsOf } from "../strategy-port.ts";
 import { flagsFor, followRow, nextFlagged, type SignalRow } from "./follow-row.ts";
+import { followWeights, strategyOf } from "./follow-weights.ts";
 import type { Candles, SignalTable, TagColumn, WeightTable, WholeTable } from "./table-rows.ts";
 import type { TableTerms } from "./table-source.ts";
-
-/** Days and months differ in length by up to this share, which the last row of a series does not show. */
-const LENGTH_SLACK = 0.1;
 
 interface Followed extends WholeTable {
   readonly terms: TableTerms;
@@ -23,7 +21,7 @@ export interface TableFollower {
 export function followerOf(whole: WholeTable, terms: TableTerms, hosted: HostedAgent): TableFollower {
   const table = { ...whole, terms };
   const { rows } = table;
-  return "flags" in rows ? new SignalFollower(table, rows, hosted) : new WeightFollower(table, rows);
+  return "flags" in rows ? new SignalFollower(table, rows, hosted) : new WeightFollower(table, rows, hosted);
 }
 
 export function signalRowOf(table: SignalTable, row: number): SignalRow {
@@ -107,35 +105,35 @@ class SignalFollower implements TableFollower {
 class WeightFollower implements TableFollower {
   readonly #table: Followed;
   readonly #rows: WeightTable;
+  readonly #hosted: HostedAgent;
   /** The first row that has been neither traded nor passed. */
   #row = 0;
 
-  constructor(table: Followed, rows: WeightTable) {
+  constructor(table: Followed, rows: WeightTable, hosted: HostedAgent) {
     this.#table = table;
     this.#rows = rows;
+    this.#hosted = hosted;
   }
 
-  onClose(agent: RunningAgent, bars: readonly Bar[]): void {
-    const { openMs, weights } = this.#rows;
+  onClose(agent: RunningAgent, [{ closeMs }]: readonly Bar[]): void {
+    const { rowMs, weights } = this.#rows;
     const { candles, terms } = this.#table;
-    if (this.#row === openMs.length || !bars.some((bar) => bar.openMs >= openMs[this.#row])) return;
-    let latestMs = -Infinity;
-    for (const bar of bars) latestMs = Math.max(latestMs, bar.openMs);
     const firstRow = this.#row;
-    // The bar in which a period begins counts as past.
-    const nowMs = agent.isWarmingUp ? Infinity : bars[0].closeMs;
-    while (openMs[this.#row] <= latestMs && this.#hasClosed(openMs[this.#row], nowMs)) this.#row++;
+    while (this.#row < rowMs.length && this.#hasClosed(rowMs[this.#row], closeMs)) this.#row++;
     if (this.#row === firstRow || agent.isWarmingUp) return;
     const first = (this.#row - 1) * candles.length;
     const held = candles.map(({ symbol }, at) => [symbol, weights[first + at]] as const);
-    agent.target(Object.fromEntries(held.filter(([, weight]) => weight !== 0)), { tolerance: terms.tolerance });
+    const row = Object.fromEntries(held.filter(([, weight]) => weight !== 0));
+    followWeights(this.#hosted, { weights: row, tolerance: terms.tolerance });
   }
 
   /** Whether all bars up to a row have closed by a time. Where markets keep other hours, some may still be open. */
-  #hasClosed(rowMs: number, nowMs: number): boolean {
-    return this.#table.candles.every(({ openMs, closeMs }) => {
-      const row = firstFrom(openMs, rowMs + 1) - 1;
-      return row < 0 || closeMs[row] - LENGTH_SLACK * (closeMs[row] - openMs[row]) <= nowMs;
+  #hasClosed(timeOfRowMs: number, nowMs: number): boolean {
+    const { universe } = strategyOf(this.#hosted);
+    return this.#table.candles.every(({ market, rowMs, openMs, closeMs }) => {
+      const bar = firstFrom(rowMs, timeOfRowMs + 1) - 1;
+      // A short day or month comes before the close that the last row of a series would suggest.
+      return bar < 0 || closeMs[bar] <= nowMs || universe.seriesOf(market).lastOpenMs >= openMs[bar];
     });
   }
 }
