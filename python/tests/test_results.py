@@ -29,6 +29,10 @@ def test_the_best_of_a_sweep_is_repeated_by_a_backtest() -> None:
     assert result.variants["score"].is_monotonic_decreasing
     assert result.folds["start"].tolist() == [DAYS.index[219], DAYS.index[319]]
     assert result.parameters["share"] == 0.8
+    walked = result.summary["walkForward"]["totalReturn"]
+    assert result.out_of_sample_equity is not None
+    assert result.out_of_sample_equity["equity"].iloc[-1] == pytest.approx(10_000 * (1 + walked))
+    assert repr(result).splitlines()[1] == f"Return, walked forward: {walked:+.1%}"
     again = backtest(TREND, DAYS, parameters=result.parameters, start=result.start, cash_rate=0.04, **QUICK)
     pd.testing.assert_frame_equal(result.best.fills, again.fills)
     assert result.best.benchmark["sharpe"] == again.benchmark["sharpe"]

@@ -124,7 +124,7 @@ test("--no-cache asks again only where the answer was unusable, and a run that o
   expect(await place.json(...command, "--no-cache")).toMatchObject({ advisers: [{ answered: 40 }] });
   expect(await place.json(...command)).toMatchObject({ advisers: [{ answered: 40 }] });
   expect(received).toHaveLength(43);
-  expect(readFileSync(globSync(place.file("runs/.trials/*"))[0], "utf8")).toContain('"sharpe":null');
+  expect(readFileSync(globSync(place.file("runs/.trials/*.ndjson"))[0], "utf8")).toContain('"sharpe":null');
 });
 
 test("no key enters a record, even if the model says it", async () => {

@@ -88,7 +88,7 @@ test("a swarm is one trial", async () => {
   expect(stdout).toMatch(/\n {2}up +66\.7% /);
   expect(stdout).not.toContain("without it");
   expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toContain("Without an edge");
-  const [log] = readdirSync(place.file("runs/.trials"));
+  const [log] = readdirSync(place.file("runs/.trials")).filter((name) => name.endsWith(".ndjson"));
   expect(
     readFileSync(place.file(`runs/.trials/${log}`), "utf8")
       .trim()

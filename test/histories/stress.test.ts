@@ -124,7 +124,11 @@ test("leverage that the real history forgave is called ruin", async () => {
 
 test("the chance of meeting live's limits is that of drawing the one bad day", async () => {
   const data = { A: days([...still(100), [100, 100, 70, 70], ...still(161, 70)]) };
-  const { real, redrawn, worst } = await stressOf({ strategy: hold, data }, [], 100);
+  const stress = await stressOf({ strategy: hold, data }, [], 100);
+  const { real, redrawn, worst } = stress;
+  expect(stressFindings(stress).find(({ check }) => check === "live limits")?.severity).toBe("warning");
+  const lifted = { ...stress, record: { ...stress.record, defaultLimits: {} } };
+  expect(stressFindings(lifted).map(({ check }) => check)).not.toContain("live limits");
   expect(real.month).toMatchObject({ count: 12, chances: { dailyLossLimit: 1 / 12, drawdownLimit: 1 / 12, ruin: 0 } });
   expect(redrawn.month?.chances.dailyLossLimit).toBeGreaterThan(0.06);
   expect(redrawn.month?.chances.dailyLossLimit).toBeLessThan(0.1);

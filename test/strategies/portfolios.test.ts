@@ -109,7 +109,11 @@ test("walk-forward pays for moving from one instrument to another", () => {
   );
   const choices = ["A", "B"].map((symbol) => {
     const agent = defineAgent(() => ({ onBars: (self) => self.target({ [symbol]: 0.5 }) }));
-    return { parameters: {}, record: runBacktest({ agent, bars: series[0], others: [series[1]], fee: 0 }) };
+    return {
+      parameters: {},
+      equityShare: 1,
+      record: runBacktest({ agent, bars: series[0], others: [series[1]], fee: 0 }),
+    };
   });
   expect(joinFolds(choices, { trainDays: 2, testDays: 2 }, 0.01, series).totalReturn).toBeCloseTo(0.995 * 0.99 - 1, 9);
 });

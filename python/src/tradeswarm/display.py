@@ -87,6 +87,15 @@ def table(frame: pd.DataFrame) -> str:
     return rows.to_html(index=False, border=0, na_rep="-", max_rows=_TABLE_ROWS_MAX, escape=True)
 
 
+def held_equity(equity: pd.DataFrame) -> "pd.Series[float] | None":
+    """The equity of buying and holding, from a result's table of equity and prices."""
+    prices = equity["price"].astype(float) if "price" in equity else None
+    if prices is None or prices.isna().all():
+        return None
+    held: pd.Series[float] = equity["equity"].iloc[0] * prices / prices.dropna().iloc[0]
+    return held
+
+
 def curve(equity: "pd.Series[float]", title: str = "Equity", held: "pd.Series[float] | None" = None) -> str:
     """`held` is buy and hold at the same times. It is drawn in grey."""
     values = equity.to_numpy(float)

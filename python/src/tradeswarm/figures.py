@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 
+from .display import held_equity
+
 try:
     from matplotlib import dates, pyplot, ticker
 except ImportError as error:
@@ -37,7 +39,7 @@ def backtest_figure(result: "BacktestResult") -> "Figure":
     heights = [3.2, 1.1, *([1.3] * (not closed.empty)), *([1.8] * has_members)]
     figure = _figure(_title(result), sum(heights) + 1)
     equity, drawdown, *others = figure.subplots(len(heights), sharex=True, height_ratios=heights)
-    _draw_equity(equity, result, "Strategy")
+    _draw_equity(equity, result.equity, "Strategy")
     drawdown.fill_between(result.equity.index, result.equity["drawdown"], color=_LOSS, alpha=0.5, linewidth=0)
     _label(drawdown, "Drawdown", ticker.PercentFormatter(1))
     if not closed.empty:
@@ -75,7 +77,8 @@ def sweep_figure(result: "SweepResult") -> "Figure":
         _name_ticks(scores.xaxis, by_value.index, offset=0)
         scores.set_xlabel(varied[0] if varied else "Variant")
         _label(scores, objective)
-    _draw_equity(equity, result.best, "Best variant")
+    name, table = result._leading_equity()
+    _draw_equity(equity, table, name.capitalize())
     return figure
 
 
@@ -119,11 +122,11 @@ def _title(result: "BacktestResult") -> str:
     return "\n".join([*origin, f"{overview['title']}, {overview['period']}", *overview["stamps"], verdict])
 
 
-def _draw_equity(axes: "Axes", result: "BacktestResult", name: str) -> None:
-    equity = result.equity["equity"]
+def _draw_equity(axes: "Axes", table: pd.DataFrame, name: str) -> None:
+    equity = table["equity"]
     curves = [equity]
     axes.plot(equity, color=_OWN, linewidth=1.4, zorder=3, label=f"{name} {equity.iloc[-1] / equity.iloc[0] - 1:+.1%}")
-    if (held := result._held()) is not None:
+    if (held := held_equity(table)) is not None:
         held = held.dropna()
         curves.append(held)
         axes.plot(held, color=_HELD, linewidth=1, label=f"Buy and hold {held.iloc[-1] / held.iloc[0] - 1:+.1%}")

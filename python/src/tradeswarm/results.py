@@ -135,14 +135,6 @@ class BacktestResult:
             return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
         return display.overview_page(self.overview, tables, self.run / "report.html")
 
-    def _held(self) -> "pd.Series[float] | None":
-        """The equity of buying and holding."""
-        prices = self.equity["price"].astype(float) if "price" in self.equity else None
-        if prices is None or prices.isna().all():
-            return None
-        held: pd.Series[float] = self.equity["equity"].iloc[0] * prices / prices.dropna().iloc[0]
-        return held
-
     def _tables(self) -> list[pd.DataFrame]:
         members = self.members.filter(_MEMBER_COLUMNS_SHOWN)
         return [members, self.advisers, self.against.drop(columns="sentence", errors="ignore")]
@@ -167,8 +159,13 @@ class SweepResult:
         """Where all variants start, as `backtest` takes it. None unless a warm-up has moved that."""
         return self.summary.get("from")
 
+    @cached_property
+    def out_of_sample_equity(self) -> pd.DataFrame | None:
+        """The joined test periods of `walk_forward`, with the columns of a backtest's `equity`. None without one."""
+        return _table(self.run / "equity.csv").set_index("time") if self.summary["walkForward"] else None
+
     def plot(self) -> "Figure":
-        """Draw the scores by parameter, and the best variant beside buying and holding. It needs matplotlib."""
+        """Draw the scores by parameter, and the equity of the walk-forward or the best variant. It needs matplotlib."""
         from .figures import sweep_figure
 
         return sweep_figure(self)
@@ -184,19 +181,25 @@ class SweepResult:
             "Deflated Sharpe": display.figure(self.summary["deflatedSharpe"], ".1%"),
             "Chance of overfitting": display.figure(self.summary["overfitting"], ".1%"),
         }
-        curve = display.curve(self.best.equity["equity"], "Equity of the best variant", self.best._held())
+        name, equity = self._leading_equity()
+        curve = display.curve(equity["equity"], f"Equity of the {name}", display.held_equity(equity))
         parts = [display.figures(figures), display.table(self._leaders()), curve]
         return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
+
+    def _leading_equity(self) -> tuple[str, pd.DataFrame]:
+        walked = self.out_of_sample_equity
+        return ("best variant", self.best.equity) if walked is None else ("walk-forward", walked)
 
     def _headline(self) -> dict[str, str]:
         overview, walk = self.best.overview, self.summary["walkForward"]
         limited = self.best.with_default_limits
+        scope = ", in sample" if walk else ""
         return {
             **({} if overview is None else {"Verdict": overview["verdict"]["text"]}),
-            **({"Sharpe, walked forward": display.figure(walk["sharpe"], ".2f")} if walk else {}),
-            "Best return": display.figure(self.best.performance["total_return"], "+.1%"),
+            **(_walked_figures(walk) if walk else {}),
+            f"Best return{scope}": display.figure(self.best.performance["total_return"], "+.1%"),
             **({} if limited is None else {"With the desk's limits": display.figure(limited["total_return"], "+.1%")}),
-            "Buy and hold": display.figure(self.best.benchmark.get("total_return"), "+.1%"),
+            f"Buy and hold{scope}": display.figure(self.best.benchmark.get("total_return"), "+.1%"),
         }
 
     def _leaders(self) -> pd.DataFrame:
@@ -286,6 +289,15 @@ def training_result(summary: dict[str, Any], respell: Respell) -> TrainingResult
         report=Path(summary["files"]["report"]).absolute(),
         summary=summary,
     )
+
+
+def _walked_figures(walk: dict[str, Any]) -> dict[str, str]:
+    return {
+        "Return, walked forward": display.figure(walk["totalReturn"], "+.1%"),
+        "Sharpe, walked forward": display.figure(walk["sharpe"], ".2f"),
+        "Drawdown, walked forward": display.figure(walk["maxDrawdown"], ".1%"),
+        "Buy and hold on those days": display.figure(walk["benchmarkReturn"], "+.1%"),
+    }
 
 
 def _member(member: dict[str, Any]) -> dict[str, object]:

@@ -22,6 +22,7 @@ import {
   testLuck,
 } from "./luck.ts";
 import type { LuckRequest } from "./luck-request.ts";
+import { trialLogOf } from "../results/trial-log.ts";
 import { withPremises } from "./premises.ts";
 
 /**
@@ -51,7 +52,9 @@ export async function withLuck<Checked extends CheckedBacktest>(
     return achievedIn(answer);
   };
   const trials =
-    runs === undefined ? undefined : { log: { runs, data: workers.inputs.sha256 }, repeated: [trialOf(record)] };
+    runs === undefined
+      ? undefined
+      : { log: trialLogOf(record, { ...workers.inputs, runs }), repeated: [trialOf(record)] };
   const test: LuckTest = {
     subject: "strategy",
     scoreName: "Sharpe ratio",

@@ -5,7 +5,8 @@ import { moneyText, percentText, plural, signed } from "../../runs/performance/f
 import { dailyReturns, netProfit } from "../../runs/performance/performance.ts";
 import { valueOf } from "../../runs/performance/statistics/turnover.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
-import { storedTrials, type Trial, type TrialLog } from "../../runs/performance/trials.ts";
+import type { TrialLog } from "../../runs/performance/trial-logs.ts";
+import { type Trial, trialsWith } from "../../runs/performance/trials.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import { type History, realSeriesOf } from "../histories/other-history.ts";
 import type { RealSeries } from "../histories/real-series.ts";
@@ -39,7 +40,7 @@ export function withPremises(luck: Luck, { record, real, trials }: Premises): Lu
     columnDoubt([...new Set(record.readColumns)], all),
     spreadDoubt(record, spreads),
     incomeDoubt(record, luck),
-    trials && variantsDoubt(record, trials.log, trials.repeated),
+    trials && variantsDoubt(trials.log, trials.repeated),
   ].filter((doubt) => doubt !== undefined);
   if (doubts.length === 0) return described;
   // A bounce only flatters the real run, so a run that fails in spite of it keeps its verdict.
@@ -131,13 +132,8 @@ function incomeDoubt(record: TrackRecord, { verdict }: Luck): Doubt | undefined 
   };
 }
 
-function variantsDoubt({ startMs, endMs }: TrackRecord, log: TrialLog, repeated: readonly Trial[]): Doubt | undefined {
-  const overlapping = storedTrials(log).filter(({ period }) => {
-    const [fromMs, toMs] = period.split("/").map(Number);
-    return fromMs < endMs && toMs > startMs;
-  });
-  const repeatedIds = new Set(repeated.map(({ id }) => id));
-  const others = new Set(overlapping.map(({ id }) => id).filter((id) => !repeatedIds.has(id))).size;
+function variantsDoubt(log: TrialLog, repeated: readonly Trial[]): Doubt | undefined {
+  const others = trialsWith(log, repeated).length - new Set(repeated.map(({ id }) => id)).size;
   // A sweep may repeat earlier variants from a later start, which the log cannot recognise.
   const allowed = repeated.length > 1 ? repeated.length : 0;
   if (others <= allowed) return undefined;

@@ -36,7 +36,11 @@ export interface SweepCall
 }
 
 /** With the trades and the equity of the best variant. */
-export type SweepResult = SweepSummary & Trading;
+export type SweepResult = SweepSummary &
+  Trading & {
+    /** Of a walk-forward test: the joined test windows. */
+    readonly outOfSampleEquity?: Trading["equity"];
+  };
 
 const count = z.int().min(1);
 const SHAPE: Record<Exclude<keyof SweepCall, keyof LabOptions>, z.ZodType> = {
@@ -101,7 +105,8 @@ async function runSweepCall(options: SweepCall): Promise<SweepResult> {
     );
     const summary =
       options.runs === undefined ? sweepSummary(judged) : storeSweep(judged, "sweep() in a program").summary;
-    return { ...summary, ...tradingOf(judged.best) };
+    const walked = judged.walkForward && { outOfSampleEquity: tradingOf(judged.walkForward.record).equity };
+    return { ...summary, ...walked, ...tradingOf(judged.best) };
   } finally {
     if (options.runs === undefined) rmSync(runs, { recursive: true, force: true });
   }

@@ -7,6 +7,7 @@ import { type ResultSummary, summaryOf } from "../../runs/performance/result-sum
 import { countTrials, trialOf } from "../../runs/performance/trials.ts";
 import { writeAllTables, writeReport } from "../../runs/report/results/write-results.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
+import { trialLogOf } from "./trial-log.ts";
 import type { DataSources } from "../inputs/backtest-data.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import { dataFiles, fundingHash, sealed } from "../replay/backtest-manifest.ts";
@@ -137,7 +138,7 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
   });
   stateKind(run, "backtest");
   directory.writeJson(BACKTEST_FILE, manifest);
-  const trials = countTrials({ runs, data: inputs.sha256 }, [trialOf(record)]);
+  const trials = countTrials(trialLogOf(record, { ...inputs, settings, runs }), [trialOf(record)]);
   const reported = (later: CheckedBacktest): TrackRecord => ({
     ...later.record,
     trials,

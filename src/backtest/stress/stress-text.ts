@@ -5,6 +5,7 @@ import { amountText, moneyText, percentText, plural, signed, spanText } from "..
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
+import { LIVE_LIMITS } from "../checks/default-limits.ts";
 import { OWN_DATA } from "../inputs/extra-data.ts";
 import { derivedColumnFindings } from "../luck/backtest-luck.ts";
 import { type Holdings, positionText } from "./positions.ts";
@@ -15,6 +16,8 @@ import { rallyFinding, rallyTable } from "./rally-margin.ts";
 const POSITIONS_NAMED = 3;
 /** Redrawn months may be idle this much more often than real ones before that is worth a warning. */
 const IDLE_EXCESS_MAX = 0.2;
+/** A stop in this share of the redrawn histories is a doubt. */
+const LIKELY = 0.2;
 /** With fewer histories, one in twenty cannot be seen. */
 const HISTORIES_MIN = 20;
 /** The findings of the real run that say that it did not trade as meant. */
@@ -95,6 +98,7 @@ export function stressFindings(stress: CandleStress): Finding[] {
   const halved = redrawn.whole?.chances.halved ?? 0;
   if (halved > 0)
     add("warning", "losses", `It lost half or more from a peak in ${percentText(halved)} of the redrawn histories.`);
+  found.push(...stopFindings(stress));
   if (doubt !== undefined) add("not checked", "verdict", doubt);
   if (struck.length === 0)
     add("not checked", "shocks", "It held nothing at any close of the real history, so no shock could be struck.");
@@ -112,18 +116,29 @@ export function stressFindings(stress: CandleStress): Finding[] {
     ...(record.findings ?? []).filter(({ severity, check }) => KEPT_SEVERITIES.has(severity) || check === FREQTRADE),
   );
   found.push(...derivedColumnFindings(record.ownColumns, OWN_DATA));
-  if (redrawn.metOwnLimits > 0)
-    add(
-      "note",
-      "limits",
-      `It reached a loss limit of yours in ${redrawn.metOwnLimits} of ${histories} histories. A limit stops new entries, and open positions can go on losing.`,
-    );
   if (badDays !== null && record.fills.length > 0) {
     const { count, losing, meanMarketReturn, meanReturn } = badDays;
     const means = `On average the market made ${percentText(meanMarketReturn)} on them, and the strategy ${signed(percentText(meanReturn))}`;
     add("note", "bad days", `It lost on ${losing} of the market's ${plural(count, "worst real day")}. ${means}.`);
   }
   return found;
+}
+
+/** The daily limit ends with its day. After a drawdown, a desk waits for a person. */
+function stopFindings({ record, redrawn: { whole, metOwnLimits } }: CandleStress): Finding[] {
+  if (whole === null) return [];
+  const { share, defaultPercent } = LOSS_LIMITS.drawdown;
+  const chance = whole.chances.drawdownLimit;
+  const findings: Finding[] = [];
+  if (share in record.defaultLimits && chance >= LIKELY) {
+    const sentence = `It fell ${defaultPercent}% below its peak in ${percentText(chance)} of the redrawn histories. By default, paper and live stop new entries there: hold less, or state a drawdown limit that you can bear.`;
+    findings.push({ check: LIVE_LIMITS, severity: "warning", sentence });
+  }
+  if (metOwnLimits > 0) {
+    const sentence = `It reached a loss limit of yours in ${metOwnLimits} of ${whole.count} histories. A limit stops new entries, and open positions can go on losing.`;
+    findings.push({ check: "limits", severity: metOwnLimits / whole.count >= LIKELY ? "warning" : "note", sentence });
+  }
+  return findings;
 }
 
 function heldText({ exposure, positions }: Holdings): string {

@@ -1,15 +1,19 @@
 import { deviation } from "../../core/statistics/descriptive.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { numberText, plural } from "../../runs/performance/figure-text.ts";
+import { numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
 import { periodsPerYear } from "../../runs/performance/performance.ts";
 import { type Results, resultsOf } from "../../runs/performance/results.ts";
 import { deflatedSharpe } from "../../runs/performance/statistics/deflated-sharpe.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { countTrials } from "../../runs/performance/trials.ts";
+import { LOSS_LIMITS } from "../../desk/model/limits.ts";
+import { ReportClock } from "../../runs/report/results/clock.ts";
+import { LIVE_LIMITS } from "../checks/default-limits.ts";
 import { withOutsideTests } from "../checks/look-ahead.ts";
 import type { OutsideTest } from "../checks/outside-tests.ts";
 import { luckFindings } from "../luck/backtest-luck.ts";
 import { WORST_PRICES } from "../portfolio/margin-breach.ts";
+import { trialLogOf } from "../results/trial-log.ts";
 import { SCORE_NAMES, type Sweep } from "./run-sweep.ts";
 import { parametersText, sizeOf } from "./space.ts";
 import { FAULT_FINDING } from "./short-cut/short-cut-watch.ts";
@@ -18,9 +22,10 @@ import { isOfMaker } from "../checks/harder-markets.ts";
 export interface JudgedSweep extends Sweep {
   /** Of the best variant, with the findings about the search. */
   readonly results: Results;
-  /** Distinct variants ever tried on this data in the runs folder. The next two figures count them all. */
+  /** Distinct variants ever tried on this market in the runs folder. The deflated Sharpe ratio counts them all. */
   readonly trials: number;
   readonly deflatedSharpe: number | null;
+  /** Among the variants of this strategy. */
   readonly overfitting: number | null;
 }
 
@@ -28,12 +33,13 @@ export interface JudgedSweep extends Sweep {
 export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = []): JudgedSweep {
   const { plan, variants, best } = sweep;
   const trials = countTrials(
-    { runs: plan.runs, data: plan.inputs.sha256 },
+    trialLogOf(best, { ...plan.inputs, runs: plan.runs }),
     variants.map(({ runs }) => runs[0].trial),
   );
   const findings = withOutsideTests(
     [
       ...tableFindings(sweep),
+      ...walkForwardFindings(sweep),
       ...objectiveFindings(sweep),
       ...searchFindings(sweep),
       ...(best.findings ?? []),
@@ -65,6 +71,28 @@ function* tableFindings({ tableVerdict, hasShortCutFault }: Sweep): Generator<Fi
     yield { check: "warm-up", ...tableVerdict.warmUp };
   }
   if (hasShortCutFault === true) yield FAULT_FINDING;
+}
+
+function* walkForwardFindings({ walkForward, best }: Sweep): Generator<Finding> {
+  if (walkForward === undefined) return;
+  const check = "walk-forward";
+  const { inSampleSharpe, sharpe, totalReturn, record } = walkForward;
+  const found = `The chosen variants had a Sharpe ratio of ${numberText(inSampleSharpe)} in training and ${numberText(sharpe)} afterwards`;
+  if ((totalReturn ?? 0) < 0)
+    yield {
+      check,
+      severity: "critical",
+      sentence: `${found}: out of sample they lost ${percentText(-(totalReturn ?? 0))}.`,
+    };
+  else if ((sharpe ?? 0) > Math.max(0, inSampleSharpe / 2)) yield { check, severity: "passed", sentence: `${found}.` };
+  else yield { check, severity: "warning", sentence: `${found}: expect the second figure.` };
+
+  const stoppedMs = record.defaultLimitsMs?.drawdown;
+  const { share, defaultPercent } = LOSS_LIMITS.drawdown;
+  if (stoppedMs === undefined || !(share in best.defaultLimits)) return;
+  const gain = record.daily.equity[record.daily.timeMs.indexOf(stoppedMs)] / record.startingCash - 1;
+  const sentence = `Out of sample the equity was ${defaultPercent}% below its peak on ${new ReportClock(record).closing(stoppedMs)}, at a return of ${signed(percentText(gain))}. By default, paper and live stop new entries there.`;
+  yield { check: LIVE_LIMITS, severity: "warning", sentence };
 }
 
 function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Sweep): Generator<Finding> {
@@ -135,12 +163,6 @@ function* searchFindings(sweep: Sweep): Generator<Finding> {
       severity: "note",
       sentence: `The best variant was chosen on the data that scores it: ${unseenDataAdvice({ plan })}.`,
     };
-  } else {
-    const { inSampleSharpe, sharpe } = walkForward;
-    const found = `The chosen variants had a Sharpe ratio of ${numberText(inSampleSharpe)} in training and ${numberText(sharpe)} afterwards`;
-    yield (sharpe ?? 0) > Math.max(0, inSampleSharpe / 2)
-      ? { check: "walk-forward", severity: "passed", sentence: `${found}.` }
-      : warning("walk-forward", `${found}: expect the second figure.`);
   }
   for (const [axis, { name, values }] of plan.space.axes.entries()) {
     const groups = Map.groupBy(variants, ({ point }) => point.toSpliced(axis, 1).join());

@@ -6,6 +6,7 @@ import { DAY_MS } from "../../data/time/bar-time.ts";
 import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
 import { type Achieved, type Luck, type LuckOutcome, mostlyHolds, testLuck } from "../luck/luck.ts";
 import { withPremises } from "../luck/premises.ts";
+import { trialLogOf } from "../results/trial-log.ts";
 import { inParallel, type Lane, Lanes } from "./lanes.ts";
 import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
@@ -117,7 +118,14 @@ async function walkForwardOf(
   const records = await runner.walkedRecordsOf(best === undefined ? needed : needed.slice(1));
   if (best !== undefined) records.unshift(best);
   const history = openHistory();
-  const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
+  const recordOf = (variant: Variant): WalkedRecord => records[needed.indexOf(variant)];
+  const distinct = [...new Set(chosen)];
+  const equityShares = await runner.equitySharesOf(distinct, distinct.map(recordOf));
+  const choices = chosen.map((variant) => ({
+    ...variant,
+    record: recordOf(variant),
+    equityShare: equityShares[distinct.indexOf(variant)],
+  }));
   const series = [history.bars, ...(history.others ?? [])].filter(({ role }) => role === undefined);
   return joinFolds(choices, plan.walkForward, costRateOf(records[0], plan.inputs.settings), series);
 }
@@ -137,7 +145,7 @@ function luckOf(sweep: Sweep, histories: number, { lanes, watch }: Crew): Promis
   };
   // A thread that stays with one history makes it, and its indicators, only once.
   const teamsFor = (count: number): Lane[][] => [...Map.groupBy(lanes, (_, at) => at % count).values()];
-  const log = { runs: plan.runs, data: plan.inputs.sha256 };
+  const log = trialLogOf(best, { ...plan.inputs, runs: plan.runs });
   const repeated = sweep.variants.map(({ runs }) => runs[0].trial);
   return testLuck({
     subject: sweep.walkForward === undefined ? "search" : "walk-forward",

@@ -2,7 +2,7 @@ import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { summaryOf } from "../../runs/performance/result-summary.ts";
 import { resultFigures } from "../../runs/performance/results.ts";
-import { writeResults } from "../../runs/report/results/write-results.ts";
+import { writeEquityTable, writeResults } from "../../runs/report/results/write-results.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
 import type { JudgedSweep } from "./judge-sweep.ts";
@@ -37,6 +37,7 @@ export interface SweepSummary extends Pick<
   readonly advisers?: JudgedSweep["best"]["advisers"];
   /** What the scores are: `totalReturn` if the one that was asked for is undefined. */
   readonly objective: Objective;
+  /** The figures out of sample. All others are in sample. */
   readonly walkForward: (Omit<WalkForward, "record"> & { readonly record?: undefined }) | null;
   readonly findings: readonly Finding[];
   /** The best first. */
@@ -52,6 +53,7 @@ export function storeSweep(sweep: JudgedSweep, command: string): { directory: Ru
   stateKind(directory.path, sweep.walkForward === undefined ? "sweep" : "walk-forward");
   directory.writeJson("sweep.json", summary);
   directory.writeText("sweep.csv", sweepCsv(sweep));
+  if (sweep.walkForward !== undefined) writeEquityTable(directory.path, sweep.walkForward.record);
   const best = directory.child("best");
   const results = writeResults(best.path, sweep.results.record);
   best.writeJson("performance.json", { ...resultFigures(results), summary: summaryOf(results) });
@@ -69,6 +71,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
   }));
   return {
     ...(sweep.best.madeUp !== undefined && { madeUp: sweep.best.madeUp }),
+    walkForward: walkForward === undefined ? null : { ...walkForward, record: undefined },
     best: variants[0],
     ...(sweep.results.withDefaultLimits && { withDefaultLimits: sweep.results.withDefaultLimits }),
     ...(sweep.start && { from: sweep.start.from }),
@@ -84,7 +87,6 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     trials,
     deflatedSharpe,
     overfitting,
-    walkForward: walkForward === undefined ? null : { ...walkForward, record: undefined },
     ...(sweep.luck && { luck: sweep.luck }),
     findings: sweep.results.findings,
     failures,

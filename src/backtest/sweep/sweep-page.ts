@@ -14,7 +14,15 @@ import { luckTables } from "../luck/backtest-luck.ts";
 import { HEAT_MAP_STYLE, heatMap } from "./heat-map.ts";
 import type { JudgedSweep } from "./judge-sweep.ts";
 import { parametersText } from "./space.ts";
-import { FIGURES, rankingRows, sweepHeadline, sweepSubtitle } from "./sweep-tables.ts";
+import {
+  FIGURES,
+  IN_SAMPLE,
+  OUT_OF_SAMPLE,
+  outOfSampleRows,
+  rankingRows,
+  sweepHeadline,
+  sweepSubtitle,
+} from "./sweep-tables.ts";
 import type { WalkForward } from "./walk-forward.ts";
 
 const RANKED_MAX = 20;
@@ -31,17 +39,21 @@ export function sweepPage(sweep: JudgedSweep, command: string): string {
   const panels: Panel[] = [
     ...(luck === undefined ? [] : luckTables(luck).map(tablePanel)),
     ...mapPanels(sweep),
-    ...(walkForward === undefined ? [] : walkForwardPanels(walkForward)),
     { title: "Ranking", remark: "all runs are in sweep.csv", isEssential: true, html: tableOf(head, rows) },
     { title: "Assumptions", html: tableOf([], [...(best.assumptions ?? []), ["Command", command]], "left") },
   ];
   return panelPage({
-    kind: "sweep",
+    kind: walkForward === undefined ? "sweep" : "walk-forward",
     madeUp: best.madeUp,
     heading: best.name,
     subtitleHtml: `${escapeHtml(sweepSubtitle(sweep))} &middot; ${new ReportClock(best).period} &middot; <a class="gain" href="best/report.html">report of the best variant</a>`,
     style: HEAT_MAP_STYLE,
-    parts: [findingsHtml(results.findings), tilesHtml(sweepHeadline(sweep)), ...panels.map(panelHtml)],
+    parts: [
+      findingsHtml(results.findings),
+      ...(walkForward === undefined ? [] : outOfSampleParts(walkForward)),
+      tilesHtml(sweepHeadline(sweep)),
+      ...panels.map(panelHtml),
+    ],
   });
 }
 
@@ -57,6 +69,13 @@ function mapPanels(sweep: JudgedSweep): Panel[] {
     isEssential: true,
     html: heatMap(sweep, pair),
   }));
+}
+
+/** They end with the heading of all that follows. */
+function outOfSampleParts(walkForward: WalkForward): string[] {
+  const heading = (text: string): string => `<h2 style="grid-column:1/-1">${text}</h2>`;
+  const panels = walkForwardPanels(walkForward).map(panelHtml);
+  return [heading(OUT_OF_SAMPLE), tilesHtml(outOfSampleRows(walkForward)), ...panels, heading(IN_SAMPLE)];
 }
 
 function walkForwardPanels({ record, folds, trainDays, testDays }: WalkForward): Panel[] {

@@ -5,6 +5,8 @@ import { csvRow } from "../../runs/report/results/csv-file.ts";
 import { type JudgedSweep, unseenDataAdvice } from "./judge-sweep.ts";
 import type { Sweep } from "./run-sweep.ts";
 import { wholeRunsRow } from "./short-cut/short-cut-watch.ts";
+import { ReportClock } from "../../runs/report/results/clock.ts";
+import type { WalkForward } from "./walk-forward.ts";
 import { parametersText } from "./space.ts";
 
 export const FIGURES = {
@@ -23,7 +25,25 @@ export function sweepSubtitle({ plan, runs, cached, repeated, best }: Sweep): st
   return `${best.market ?? best.instrument}; ${plan.search} search, ${plural(runs, "run")}${ofCache}${dropped}`;
 }
 
-/** The first figures of both terminal and page: a name, a value and a remark each. */
+/** What a walk-forward test leads with: a name, a value and a remark each. */
+export function outOfSampleRows(walkForward: WalkForward): string[][] {
+  const { totalReturn, maxDrawdown, sharpe, inSampleSharpe, benchmarkReturn, folds, record } = walkForward;
+  const gain = FIGURES.totalReturn.text;
+  return [
+    ["Walk-forward return", gain(totalReturn), `buy and hold ${gain(benchmarkReturn)} on the same days`],
+    ["Walk-forward Sharpe", numberText(sharpe), `${numberText(inSampleSharpe)} in training`],
+    [
+      "Walk-forward drawdown",
+      percentText(maxDrawdown),
+      `${plural(folds.length, "window")} from ${new ReportClock(record).brief(record.startMs)}`,
+    ],
+  ];
+}
+
+export const OUT_OF_SAMPLE = "Out of sample: each window trades the variant that was best before it";
+export const IN_SAMPLE = "In sample: ranked on all the data, which flatters the best";
+
+/** The figures of the search in both terminal and page: a name, a value and a remark each. */
 export function sweepHeadline(sweep: JudgedSweep): string[][] {
   const { objective, variants, walkForward, results } = sweep;
   const { title, text } = FIGURES[objective];
@@ -54,13 +74,7 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
       `chance that the best beats luck, after ${plural(sweep.trials, "trial")}`,
     ],
     ["Overfitting (PBO)", percentText(sweep.overfitting), "how often a winner is below the median elsewhere"],
-    [
-      "Walk-forward Sharpe",
-      numberText(walkForward?.sharpe ?? null),
-      walkForward === undefined
-        ? unseenDataAdvice(sweep)
-        : `${numberText(walkForward.inSampleSharpe)} in training; return ${gain(walkForward.totalReturn)}`,
-    ],
+    ...(walkForward === undefined ? [["Walk-forward Sharpe", "-", unseenDataAdvice(sweep)]] : []),
     ...(sweep.shortCut === undefined ? [] : [wholeRunsRow(sweep.shortCut)]),
   ];
 }

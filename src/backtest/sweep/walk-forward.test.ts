@@ -19,6 +19,7 @@ test("the joined equity pays for each change of position", () => {
       recorder.mark((day + 1) * DAY_MS, side === "buy" ? price : 200 - price, price);
     return {
       parameters: { side },
+      equityShare: 1,
       record: { ...recorder.finish({ name: "a", mode: "backtest", instrument: "X" }), fills },
     };
   };

@@ -11,6 +11,8 @@ import type { Value } from "./space.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { BarCursor } from "../engine/bar-cursor.ts";
 import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
+import { benchmarkPerformanceOf } from "../../runs/performance/benchmark-performance.ts";
+import { cashGrowthOn, tradingProfit } from "./equity-share.ts";
 import type { Scored } from "./ranking.ts";
 import type { WalkedRecord } from "./walked-record.ts";
 
@@ -42,6 +44,8 @@ export interface Windows {
 export interface Choice {
   readonly parameters: Readonly<Record<string, Value>>;
   readonly record: WalkedRecord;
+  /** How far its sizes follow the equity, from 0 for fixed ones to 1. */
+  readonly equityShare: number;
 }
 
 export interface Fold extends Pick<Choice, "parameters"> {
@@ -53,7 +57,9 @@ export interface Fold extends Pick<Choice, "parameters"> {
   readonly totalReturn: number;
 }
 
-export interface WalkForward extends Windows, Pick<Performance, "sharpe" | "totalReturn" | "maxDrawdown"> {
+export interface WalkForward extends Windows, Pick<Performance, "sharpe" | "totalReturn" | "cagr" | "maxDrawdown"> {
+  /** Of buying and holding over the test windows. */
+  readonly benchmarkReturn: number | null;
   /** The mean over the training windows. */
   readonly inSampleSharpe: number;
   readonly folds: readonly Fold[];
@@ -78,7 +84,10 @@ export function trainingScores(
   return scores;
 }
 
-/** Joins each choice's test window. Moving from one variant's position to the next one's costs `costRate` of the difference. */
+/**
+ * Joins each choice's test window. Sizes that are a share of the equity are scaled from the variant's own equity to the
+ * joined one, and fixed sizes are not. Moving from one variant's position to the next one's costs `costRate` of the difference.
+ */
 export function joinFolds(
   choices: readonly Choice[],
   windows: Windows,
@@ -100,19 +109,21 @@ export function joinFolds(
   const folds: Fold[] = [];
   const pricesAt = series.length > 1 || first.daily.leadPrice !== undefined ? lastCloses(series) : undefined;
   let [balance, exposure] = [startingCash, new Map<string, number>()];
-  for (const [index, { parameters, record }] of choices.entries()) {
+  for (const [index, { parameters, record, equityShare }] of choices.entries()) {
     if (balance <= 0) break;
     const { timeMs, equity, price, cashGrowth } = record.daily;
     const start = trainDays + index * testDays;
     const end = Math.min(start + testDays, equity.length - 1);
-    const scale = (balance * (1 - costRate * distance(exposureOf(record, start, pricesAt), exposure))) / equity[start];
+    const scaleAt = (amount: number): number => 1 + equityShare * (amount / equity[start] - 1);
     const traded = [balance];
-    for (let day = start + 1; day <= end; day++) {
-      balance = scale * equity[day];
+    balance -= costRate * distance(exposureOf(record, start, scaleAt(balance), pricesAt), exposure);
+    const scale = scaleAt(balance);
+    for (let day = start + 1; day <= end && balance > 0; day++) {
+      balance = balance * cashGrowthOn(record.daily, day) + scale * tradingProfit(record.daily, day);
       traded.push(balance);
       recorder.mark(timeMs[day], balance, price[day]);
     }
-    exposure = exposureOf(record, end, pricesAt);
+    exposure = exposureOf(record, end, scale, pricesAt);
     folds.push({
       fromMs: timeMs[start],
       toMs: timeMs[end],
@@ -126,20 +137,23 @@ export function joinFolds(
     });
   }
   const record = recorder.finish({ name, mode, instrument });
-  const { sharpe: outOfSample, totalReturn, maxDrawdown } = performanceOf(record);
+  const { sharpe: outOfSample, totalReturn, cagr: growth, maxDrawdown } = performanceOf(record);
+  const benchmarkReturn = benchmarkPerformanceOf(record).totalReturn;
   const inSampleSharpe = mean(folds.map((fold) => fold.inSampleSharpe ?? 0));
-  return { ...windows, inSampleSharpe, sharpe: outOfSample, totalReturn, maxDrawdown, folds, record };
+  const figures = { totalReturn, cagr: growth, maxDrawdown, sharpe: outOfSample, benchmarkReturn };
+  return { ...figures, inSampleSharpe, ...windows, folds, record };
 }
 
 type BySymbol = ReadonlyMap<string, number>;
 
 /**
- * The positions at the end of a day, as multiples of the equity. A single instrument is its own benchmark. The members of a swarm
+ * The positions at the end of a day, in money and times `scale`. A single instrument is its own benchmark. The members of a swarm
  * do not net their orders, so each has its own positions.
  */
 function exposureOf(
   { fills, daily, members }: WalkedRecord,
   day: number,
+  scale: number,
   pricesAt?: (timeMs: number) => BySymbol,
 ): Map<string, number> {
   const prices = pricesAt?.(daily.timeMs[day]);
@@ -149,10 +163,10 @@ function exposureOf(
     if (timeMs >= daily.timeMs[day]) continue;
     const position = members === undefined ? instrument : `${agent} ${instrument}`;
     pointValues.set(position, pointValue);
-    const share = ((qty / splitFactor) * (prices?.get(instrument) ?? daily.price[day])) / daily.equity[day];
-    exposure.set(position, (exposure.get(position) ?? 0) + (side === "buy" ? share : -share));
+    const value = scale * (qty / splitFactor) * (prices?.get(instrument) ?? daily.price[day]);
+    exposure.set(position, (exposure.get(position) ?? 0) + (side === "buy" ? value : -value));
   }
-  return new Map(Array.from(exposure, ([position, share]) => [position, share * (pointValues.get(position) ?? 1)]));
+  return new Map(Array.from(exposure, ([position, value]) => [position, value * (pointValues.get(position) ?? 1)]));
 }
 
 function distance(one: BySymbol, other: BySymbol): number {

@@ -7,7 +7,14 @@ import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.t
 import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
 import { chooseSearch } from "../../backtest/sweep/declared-search.ts";
 import { storeSweep } from "../../backtest/sweep/sweep-output.ts";
-import { rankingRows, sweepHeadline, sweepSubtitle } from "../../backtest/sweep/sweep-tables.ts";
+import {
+  IN_SAMPLE,
+  OUT_OF_SAMPLE,
+  outOfSampleRows,
+  rankingRows,
+  sweepHeadline,
+  sweepSubtitle,
+} from "../../backtest/sweep/sweep-tables.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
@@ -127,6 +134,7 @@ function sweepText(sweep: JudgedSweep): string {
   const doubts = withoutFreqtrade(withoutLuck(sweep.results).findings).filter(
     ({ severity, check }) => check === "history" || (severity !== "note" && severity !== "passed"),
   );
+  const { walkForward } = sweep;
   const { members } = sweep.results;
   const wrapped = (text: string): string =>
     printable(text)
@@ -135,6 +143,9 @@ function sweepText(sweep: JudgedSweep): string {
   return [
     ...(sweep.best.madeUp === undefined ? [] : [sweep.best.madeUp]),
     styled("bold", `${sweep.best.name} on ${sweepSubtitle(sweep)}`),
+    ...(walkForward === undefined
+      ? []
+      : [`${OUT_OF_SAMPLE}\n${table(outOfSampleRows(walkForward), { align: "left" })}`, IN_SAMPLE]),
     table(rankingRows(sweep, 5), { indent: "  " }),
     table(sweepHeadline(sweep), { align: "left" }),
     ...(members === undefined
@@ -147,6 +158,7 @@ function sweepText(sweep: JudgedSweep): string {
           at < 2 ||
           [
             "history",
+            "walk-forward",
             "failures",
             "short cut",
             "objective",

@@ -99,6 +99,7 @@ export async function compareRuns(paths: Readonly<Record<"a" | "b", string>>): P
     ...(hasOptions && { options }),
     ...(hasCode && { code: codeChanges({ a: a.setup.code, b: b.setup.code }) }),
   };
+  if (a.kind.name === "walk-forward" || b.kind.name === "walk-forward") return comparison;
   try {
     const [inA, inB] = [a, b].map(({ tables, shown }) => tradesIn(tables, shown.figures.trades ?? undefined));
     const trades = { a: inA, b: inB };
@@ -149,7 +150,8 @@ async function readSide(path: string): Promise<Side> {
     const tables = join(run, dirname(curve[0]));
     const file = [join(dirname(curve[0]), "performance.json"), "sweep.json"].find((name) => hasFile(run, name));
     const { members, madeUp, summary } = file === undefined ? {} : readRunJson(run, file, STORED_RESULT);
-    const shown = { ...(await describe(run, kind, description)), ...(members && { members }) };
+    const hasMembers = members !== undefined && kind.name !== "walk-forward";
+    const shown = { ...(await describe(run, kind, description)), ...(hasMembers && { members }) };
     return {
       shown,
       kind,
@@ -207,7 +209,9 @@ function* warningsOn(a: Side, b: Side): Generator<string> {
   const [periodA, periodB] = [a, b].map(({ shown }) => periodText(shown));
   if (periodA !== periodB) yield `The runs cover different periods: A ${periodA}, B ${periodB}.`;
   for (const [letter, { kind, problem }] of Object.entries({ A: a, B: b })) {
-    if (kind.resultFile === "sweep.json") yield `${letter} stands for its best variant, which was chosen on this data.`;
+    if (kind.name === "walk-forward")
+      yield `${letter} stands for its windows out of sample, which have no list of trades.`;
+    if (kind.name === "sweep") yield `${letter} stands for its best variant, which was chosen on this data.`;
     if (problem !== undefined) yield `${letter}: ${problem}.`;
   }
 }

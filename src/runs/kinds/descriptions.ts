@@ -33,6 +33,17 @@ const SWEEP = z.object({
   best: z.object({ parameters: values, performance: values }),
   withDefaultLimits: z.object({ performance: values }).optional(),
 });
+const figure = z.number().nullish();
+const WALK_FORWARD = z.object({
+  runs: z.number(),
+  walkForward: z.object({
+    totalReturn: figure,
+    cagr: figure,
+    maxDrawdown: figure,
+    sharpe: figure,
+    folds: z.array(z.unknown()),
+  }),
+});
 const MANIFEST = z.object({ scenario: z.object({ seed: z.number() }) });
 const SUMMARY = z.object({
   name: z.string(),
@@ -70,8 +81,9 @@ export function describeSweep(folder: string): RunDescription {
 }
 
 export function describeWalkForward(folder: string): RunDescription {
-  const sweep = describeSweep(folder);
-  return { ...sweep, detail: `in-sample ${sweep.detail}; the report has the out-of-sample result` };
+  const { runs, walkForward } = readRunJson(folder, "sweep.json", WALK_FORWARD);
+  const { folds, ...performance } = walkForward;
+  return { detail: `out of sample, in ${plural(folds.length, "window")} that chose among ${runs} runs`, performance };
 }
 
 export function describeCandleStress(folder: string): RunDescription {

@@ -1,15 +1,11 @@
-import { appendFileSync, readdirSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 
-import { RunsFolder } from "../../testing/recorded-run.ts";
 import { dailyRecord, fillOn, fillsFor } from "../../testing/track-records.ts";
 import { modelCaveats } from "./findings/models.ts";
 import { headlineFigures } from "./headline-figures.ts";
 import { profitFactor } from "./statistics/profit-factor.ts";
 import { resultsOf } from "./results.ts";
 import type { TrackRecord } from "./track-record.ts";
-import { countTrials, trialOf } from "./trials.ts";
 
 const FILLS = fillsFor(Array.from({ length: 50 }, (_, trade) => (trade % 5 === 0 ? -50 : 100))).map((fill) => ({
   ...fill,
@@ -54,7 +50,7 @@ test.each<[string, string, TrackRecord]>([
   ["critical", "made 90.00 before costs", dailyRecord([100, 90], FILLS)],
   ["warning", "50 closed trades for 3 parameters", { ...SOUND, parameters: { a: 1, b: 2, c: 3 } }],
   ["warning", "After 3 variants", { ...SOUND, trials: { sharpes: [2.4, -3, 0] } }],
-  ["warning", "60.0% of splits", { ...SOUND, trials: { sharpes: [1, 1, 1, 1, 1], overfitting: 0.6 } }],
+  ["warning", "60.0% of splits", { ...SOUND, trials: { sharpes: [1, 1, 1, 1, 1], overfitting: 0.6, compared: 5 } }],
   ["warning", "best five trades made 125.0%", dailyRecord([100, 104], fillsFor([1, 1, 1, 1, 1, -1]))],
   ["warning", "Without the ten best days", growing(0.1)],
   ["warning", "Doubled fees", growing(0.1)],
@@ -88,14 +84,4 @@ test("only a model that may know the period is stamped as contaminated", () => {
     "critical",
     [],
   ]);
-});
-
-test("trials count once for each data set, and survive a torn line", () => {
-  using folder = new RunsFolder();
-  const count = (data: string, perDay: number): number =>
-    countTrials({ runs: folder.path, data }, [trialOf(growing(perDay))]).sharpes.length;
-  expect([count("a", 1), count("a", 1), count("a", 2)]).toEqual([1, 1, 2]);
-  const logs = join(folder.path, ".trials");
-  appendFileSync(join(logs, readdirSync(logs)[0]), '\n{"id":');
-  expect([count("a", 3), count("a", 4), count("b", 1)]).toEqual([3, 4, 1]);
 });

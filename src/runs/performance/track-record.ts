@@ -86,7 +86,7 @@ export interface TrackDetails {
   readonly stamps?: readonly string[] | undefined;
   /** Risk limits that were broken, and liquidations. */
   readonly limitsBroken?: number | undefined;
-  /** The variants tried on the same data, including this one. See `countTrials`. */
+  /** The variants tried on the same market, including this one. See `countTrials`. */
   readonly trials?: Trials | undefined;
   /** Set where the default loss limits of a desk would change a backtest's result. */
   readonly limited?: LimitedRerun | undefined;
@@ -140,6 +140,8 @@ export interface Trials {
   readonly sharpes: readonly (number | null)[];
   /** The probability of backtest overfitting. */
   readonly overfitting?: number | null | undefined;
+  /** Among how many variants of one strategy that was measured. */
+  readonly compared?: number | undefined;
 }
 
 export interface Finding {

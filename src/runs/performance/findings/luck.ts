@@ -69,7 +69,7 @@ export function checkTrials({ record, estimate }: Evidence): Outcome {
 }
 
 export function checkOverfitting({ record: { trials } }: Evidence): Outcome {
-  if (typeof trials?.overfitting !== "number" || trials.sharpes.length < TRIALS_MIN_FOR_PBO) return undefined;
+  if (typeof trials?.overfitting !== "number" || (trials.compared ?? 0) < TRIALS_MIN_FOR_PBO) return undefined;
   const found = `In ${percentText(trials.overfitting)} of splits (PBO), the best variant on one half of the data was no better than the median on the other`;
   return trials.overfitting < 0.25 ? ["passed", `${found}.`] : ["warning", `${found}: do not trust the ranking.`];
 }

@@ -73,7 +73,7 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
   writeTradesJson(join(folder, "trades.json"), trades.concat(openTrades));
   writeTrades(join(folder, "trades.csv"), trades, hasVenues);
   writeFills(join(folder, "fills.csv"), record.fills, hasVenues, days);
-  writeEquity(join(folder, "equity.csv"), daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily, days);
+  writeEquityTable(folder, record, days);
   const plots = record.plotColumns ?? plotColumnsOf(record.plots ?? []);
   if (plots.blocks.length > 0) writePlots(join(folder, "plots.csv"), plots, days);
   if (record.members !== undefined) writeMembers(join(folder, "members.csv"), record.members, record.daily, days);
@@ -136,10 +136,11 @@ function writeFills(path: string, fills: readonly TrackFill[], hasVenues: boolea
   });
 }
 
-function writeEquity(path: string, series: EquitySeries, days: RecordDays): void {
+export function writeEquityTable(folder: string, record: TrackRecord, days: RecordDays = new RecordDays(record)): void {
+  const series = daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily;
   const { equity, drawdown, price, leadPrice } = series;
   const head = ["time", "equity", "drawdown", "price", ...(leadPrice ? ["benchmark"] : []), "tradingDay"];
-  writeCsv(path, head, (file) => {
+  writeCsv(join(folder, "equity.csv"), head, (file) => {
     for (const [point, timeMs] of series.timeMs.entries()) {
       file.time(timeMs).number(equity[point]).number(drawdown[point]);
       if (leadPrice) file.number(leadPrice[point]);

@@ -1,0 +1,24 @@
+import type { TrialLog } from "../../runs/performance/trial-logs.ts";
+import { shortHash, triedMarket } from "../../runs/performance/tried-market.ts";
+import type { BacktestRecord } from "../backtest-record.ts";
+import type { BacktestSettings } from "../settings.ts";
+
+interface Tried {
+  readonly runs: string;
+  /** The strategy's. */
+  readonly name: string;
+  /** Of the data files. */
+  readonly sha256: string;
+  readonly settings: BacktestSettings;
+}
+
+/** Where a backtest, or the sweep whose best variant it is, counts among the trials. */
+export function trialLogOf(record: BacktestRecord, { runs, name, sha256, settings }: Tried): TrialLog {
+  const { startMs, endMs, instruments, daily } = record;
+  const symbols = instruments.map(({ symbol }) => symbol);
+  const market = triedMarket(symbols, { timeMs: daily.timeMs, price: daily.leadPrice ?? daily.price });
+  // Variants that pay other costs would rank by those, and make any choice among them look stable.
+  const { fee, makerFee, slippage, borrow, limits } = settings;
+  const strategy = shortHash(JSON.stringify([name, fee, makerFee, slippage, borrow, limits]));
+  return { runs, data: sha256, market, period: { startMs, endMs }, strategy };
+}
