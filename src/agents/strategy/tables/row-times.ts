@@ -3,17 +3,11 @@ import { DAY_MS, HOUR_MS, isWholeDays, type Period } from "../../../core/bar-int
 import { TradingDays } from "../../../core/trading-days.ts";
 import type { Market } from "../../market.ts";
 import type { Universe } from "../universe.ts";
+import type { RowClock } from "./table-rows.ts";
 
 /** A row that opens so long before a midnight belongs to the day that begins then. */
 const EVE_MS = 8 * HOUR_MS;
 const DAYS_OF_UTC = new TradingDays({ offsetMs: () => 0 });
-
-/** What Python must know to make an index of a market's row times. */
-export interface RowClock {
-  readonly timeZone: string;
-  /** Whether the row times are dates, each written as its midnight in UTC. If not, they are the bars' openings. */
-  readonly hasDates: boolean;
-}
 
 export function rowClockOf(universe: Universe, market: Market): RowClock {
   return { timeZone: universe.traitsOf(market).timeZone ?? "UTC", hasDates: isWholeDays(universe.intervalMs) };

@@ -1,7 +1,13 @@
 // What a table's function gets in a backtest, and what it gives.
 import type { Market } from "../../market.ts";
 import type { Adjustment } from "../adjustment.ts";
-import type { RowClock } from "./row-times.ts";
+
+/** What Python must know to make an index of a market's row times. */
+export interface RowClock {
+  readonly timeZone: string;
+  /** Whether the row times are dates, each written as its midnight in UTC. If not, they are the bars' openings. */
+  readonly hasDates: boolean;
+}
 
 /** All closed bars of a market up to the end of a backtest's period. */
 export interface Candles extends RowClock {

@@ -3,7 +3,8 @@ import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import { isDelisted, strategyOf } from "./follow-weights.ts";
 import { type FurtherColumn, furtherColumnsOf, PRICE_COLUMNS, type WantedColumns } from "./frame-columns.ts";
-import { type RowClock, rowClockOf, rowTimesOf } from "./row-times.ts";
+import { rowClockOf, rowTimesOf } from "./row-times.ts";
+import type { RowClock } from "./table-rows.ts";
 
 /** Keeps a page well below the size of a question. */
 const PAGE_NUMBERS = 30_000;
