@@ -126,6 +126,8 @@ test.each([
   ["it covers 2021-01-01", EXAMPLE, ...DATA, "--from", "2030-01-01"],
   ["--cash: 1 USD buys no lot", EXAMPLE, ...DATA, "--cash", "1"],
   ["Expected a rate with its unit", EXAMPLE, ...DATA, "--fee", "0.05"],
+  ["--set fsat: ema-cross.ts never reads this parameter; did you mean fast?", EXAMPLE, ...DATA, "--set", "fsat=5"],
+  ["--set: found two values for fast", EXAMPLE, ...DATA, "--set", "fast=5", "--set", "fast=6"],
   ["did you mean drawdownMax?", EXAMPLE, ...DATA, "--limit", "drawdownMx=5"],
 ])("bad input is named before anything is written: %s", async (message, ...args) => {
   const { code, stderr } = await place.run("backtest", ...args, "--runs", "nothing");
@@ -133,7 +135,7 @@ test.each([
   expect([code, existsSync(place.file("nothing"))]).toEqual([2, false]);
 });
 
-test("a period beyond the data and a parameter that the agent lacks get warnings", async () => {
-  const { stderr } = await place.run("backtest", EXAMPLE, ...DATA, "--to", "2030", "--set", "fsat=5", "--no-check");
-  expect(stderr).toMatch(/--to: the data ends earlier, at 2024-01-01.*\n.*--set fsat: ema-cross.ts never mentions/);
+test("a period beyond the data gets a warning", async () => {
+  const { stderr } = await place.run("backtest", EXAMPLE, ...DATA, "--to", "2030", "--no-check");
+  expect(stderr).toMatch(/--to: the data ends earlier, at 2024-01-01/);
 });

@@ -157,14 +157,12 @@ export default ({ market }) => {
   expect(await warmUpOf("hold.ts", ...PAIR)).toMatch(/the members took no position/);
 });
 
-test("a doubt about a parameter is judged by its member's code", async () => {
+test("a parameter is judged by its member's code", async () => {
   const place = newPlace();
-  place.write("down.ts", `${follower("sell", 5, 1.04)}export const only = 1;\n`);
+  place.write("down.ts", `${follower("sell", 5, 1.04)}export const only = ({ parameters }) => parameters.only;\n`);
   const sets = ["--set", "down.only=1", "--set", "up.only=1", "--set", "up.days=10"];
   const { stderr } = await place.run("backtest", ...PAIR, ...DATA, ...sets, "--no-check");
-  expect(stderr.match(/^warning: .*parameter.*/gm)).toEqual([
-    expect.stringContaining("the parameter up.only: up.ts never mentions this parameter"),
-  ]);
+  expect(stderr.trim()).toMatch(/^error: the parameter up.only: up.ts never reads this parameter.*$/);
 });
 
 test.each([

@@ -157,10 +157,3 @@ test("a feature's error is the agent's", () => {
   expect(() => inBacktest(agent, zigzag(5, 0))).toThrow(message);
   expect(failuresOf(new CandleDesk(agent, zigzag(3, 0)).start().runTo())[0]).toContain(message);
 });
-
-test("a backtest is stamped if it begins before the last outcome of training", () => {
-  const stamps = [START_MS, START_MS + 1].map(
-    (toMs) => inBacktest(strategyOf({ loaded: momentum(undefined, toMs) }), zigzag(9, 3)).stamps,
-  );
-  expect(stamps).toEqual([undefined, [expect.stringContaining("contaminated")]]);
-});

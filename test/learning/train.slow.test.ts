@@ -1,7 +1,9 @@
 import { readFileSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test, vi } from "vitest";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
+import { openBars } from "../../src/data/bars.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { readModel } from "../../src/learning/model-file.ts";
 import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
@@ -47,16 +49,13 @@ beforeAll(async () => {
 });
 
 /** Holds the forecasts of a backtest against the model's answers to the exported rows. */
-async function expectForecastsOfTable(file: string): Promise<string> {
-  const { stdout, stderr } = await place.run(
-    "backtest",
-    place.write(`${file}.ts`, strategy(`"./${file}"`)),
-    ...DATA,
-    "--no-check",
-  );
-  const made = new Map(
-    Array.from(stderr.matchAll(/forecast (\d+) (\S+)/g), ([, time, value]) => [Number(time), Number(value)]),
-  );
+async function expectForecastsOfTable(file: string): Promise<void> {
+  // No command trades the rows that a model has learned from.
+  const agent = await loadFreshAgent(place.file(place.write(`${file}.ts`, strategy(`"./${file}"`))));
+  const made = new Map<number, number>();
+  using log = vi.spyOn(console, "log");
+  log.mockImplementation((_word, closeMs: number, forecast: number) => void made.set(closeMs, forecast));
+  runBacktest({ agent, bars: await openBars(place.file("ABCUSDT.csv")) });
   const table: Record<string, unknown>[] = await parquetReadObjects({
     file: await asyncBufferFromFile(place.file("rows.parquet")),
   });
@@ -66,7 +65,6 @@ async function expectForecastsOfTable(file: string): Promise<string> {
   expect(rows.map(({ time }) => made.get(Number(time)))).toEqual(
     rows.map((row) => predictor.predict(Object.values(row).slice(5) as number[])[1]),
   );
-  return stdout;
 }
 
 test("the same command writes the same model, with a report", async () => {
@@ -76,8 +74,36 @@ test("the same command writes the same model, with a report", async () => {
   expect(readFileSync(place.file("up.json.html"), "utf8")).toContain(String(trained["modelSha256"]));
 });
 
-test("a strategy gets the very rows of the table, and its backtest on them is stamped", async () => {
-  expect(await expectForecastsOfTable("up.json")).toContain("contaminated");
+test("a strategy gets the very rows of the table", async () => {
+  await expectForecastsOfTable("up.json");
+});
+
+test("a model trades only after its training, in every command", async () => {
+  const unseenFrom = String(trained["unseenFrom"]);
+  place.write("idle.ts", 'export const bars = { interval: "1h" }; export default () => ({ onBar() {} });');
+  place.write(
+    "sized.ts",
+    strategy('"./up.json"').replace("models })", "models, parameters })").replace("? 0.5", "? parameters.size"),
+  );
+  const performanceOf = async (...args: string[]): Promise<unknown> =>
+    await place.json(...args, ...DATA).then((printed) => printed["performance"] ?? printed["best"]);
+  for (const args of [
+    ["backtest", "mine.ts", "idle.ts", "--no-check"],
+    ["sweep", "sized.ts", "--vary", "size=0.2,0.4"],
+    ["backtest", "mine.ts", "--no-check"],
+  ]) {
+    const unseen = await performanceOf(...args, "--from", unseenFrom);
+    expect(await performanceOf(...args)).toMatchObject({
+      totalReturn: (unseen as { totalReturn: number }).totalReturn,
+    });
+  }
+  expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
+  const early = await place.run("backtest", "mine.ts", ...DATA, "--from", "2024-01-02", "--no-check");
+  expect(early.stderr).toMatch(
+    /warning: The model up has learned from the data until .*, so the backtest begins there/,
+  );
+  const within = await place.run("backtest", "mine.ts", ...DATA, "--to", "2024-01-20");
+  expect(within).toMatchObject({ code: 2, stderr: expect.stringContaining("has no bars after that") as string });
 });
 
 test("a backtest on unseen data is clean, and replays after its model is gone", async () => {
@@ -96,7 +122,7 @@ describeWithRecording("learning", "a model from LightGBM", (folder) => {
       model: "ONNX",
       test: trained["test"],
     });
-    expect(await expectForecastsOfTable("up.onnx")).toContain("contaminated");
+    await expectForecastsOfTable("up.onnx");
     expect((await place.run("train", ...onnx)).stderr).toContain("takes 8 inputs, but there are 7 features: return1,");
   });
 });

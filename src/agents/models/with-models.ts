@@ -39,7 +39,7 @@ export const USED_MODELS = Symbol("models");
 
 /** Adds `models` to a factory's setup. */
 export function withModels(create: AgentFactory, plans: Readonly<Record<string, ModelPlan>>): AgentFactory {
-  return (setup: AgentSetup & { readonly [USED_MODELS]?: UsedModel[] }) => {
+  const wrapper: AgentFactory = (setup: AgentSetup & { readonly [USED_MODELS]?: UsedModel[] }) => {
     const models = Object.entries(plans).map(([name, plan]) => {
       const forecaster = "features" in plan ? new Forecaster(name, plan) : undefined;
       const used = { name, trained: plan.loaded?.trained, forecaster };
@@ -48,6 +48,12 @@ export function withModels(create: AgentFactory, plans: Readonly<Record<string, 
     });
     return create({ ...setup, models: Object.fromEntries(models) } as AgentSetup);
   };
+  return Object.assign(wrapper, { modelPlans: plans });
+}
+
+/** What `withModels` has given a factory. */
+export function modelPlansOf(create: AgentFactory<never>): Readonly<Record<string, ModelPlan>> {
+  return (create as { readonly modelPlans?: Readonly<Record<string, ModelPlan>> }).modelPlans ?? {};
 }
 
 function modelOf({ name, forecaster }: UsedModel, plan: ModelPlan, setup: AgentSetup): Model {

@@ -4,7 +4,6 @@ import { UserError } from "../../core/errors.ts";
 import { RETRAIN_ROWS_MIN } from "../../learning/learner.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { timeText } from "../../data/time/bar-time.ts";
 import type { BacktestAgent } from "./backtest-agents.ts";
 
 const OF_SIZES = new Set(["imbalance", "microprice", "orderFlow"]);
@@ -26,21 +25,12 @@ export function checkModelData({ models = [] }: BacktestAgent, has: Readonly<Rec
 }
 
 /** What a backtest's report must say about its agents' models. */
-export function modelFindings(
-  agents: readonly BacktestAgent[],
-  startMs: number,
-): { stamps: string[]; findings: Finding[] } {
-  const stamps: string[] = [];
+export function modelFindings(agents: readonly BacktestAgent[]): Finding[] {
   const findings: Finding[] = [];
   const all = agents.flatMap(({ models = [] }) => models);
   for (const [name, uses] of Map.groupBy(all, (model) => model.name)) {
     const [{ trained, forecaster }] = uses;
-    if (trained !== undefined && startMs < trained.toMs) {
-      const from = new Date(trained.toMs).toISOString();
-      const sentence = `The model ${name} was trained on data from ${timeText(trained.fromMs)} to ${timeText(trained.toMs)}, and this backtest begins before that ends: test with --from ${from}.`;
-      stamps.push(`contaminated: the model ${name} was trained on this period or a later one`);
-      findings.push({ check: "contamination", severity: "critical", sentence });
-    } else if ((trained ?? forecaster) === undefined) {
+    if ((trained ?? forecaster) === undefined) {
       const sentence = `The file of the model ${name} does not say what it was trained on: make sure that it has not seen this period.`;
       findings.push({ check: "contamination", severity: "warning", sentence });
     }
@@ -52,7 +42,7 @@ export function modelFindings(
         ),
       );
   }
-  return { stamps, findings };
+  return findings;
 }
 
 function forecastFinding(name: string, forecasters: readonly Forecaster[]): Finding {

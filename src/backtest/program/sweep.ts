@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as z from "zod";
+import type { AgentFactory } from "../../agents/port.ts";
+import { checkVaried } from "../inputs/parameter-faults.ts";
 import { checkSweptSwarm } from "../swarm/asked-swarm.ts";
 import { checkRequest, type LuckRequest } from "../luck/luck-request.ts";
 import { judgeSweep } from "../sweep/judge-sweep.ts";
@@ -87,6 +89,7 @@ async function runSweepCall(options: SweepCall): Promise<SweepResult> {
   const { space, search } = await chooseSearch(asked);
   checkSearch({ ...options, search, seeds }, space, fixed);
   if (swarm !== undefined) checkSweptSwarm(swarm, space);
+  checkVaried(file ?? (options.strategy as AgentFactory<never>), space, "vary:");
   checkRequest(options, { file, inputs, runs: runsOfSearch({ space, search, trials, seeds }), option: CONFIRM_COST });
   const runs = options.runs ?? mkdtempSync(join(tmpdir(), "tradeswarm-sweep-"));
   try {

@@ -128,7 +128,7 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
     funding: dataFiles(run, sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
     ...(sources.funding === undefined && inputs.funding !== undefined && { foundFunding: fundingHash(inputs.funding) }),
     ...(extraData.length > 0 && { extraData }),
-    reading: sources.reading,
+    reading: { ...sources.reading, fromMs: inputs.trainedUntilMs ?? sources.reading.fromMs },
     settings,
     result: resultHash(record),
     orders,

@@ -22,6 +22,7 @@ import {
   openFundingOf,
 } from "../funding/funding-by-symbol.ts";
 import { chainContracts } from "../instruments/contract-chain.ts";
+import { symbolChoice } from "../inputs/typed-symbols.ts";
 import { namedAsWanted } from "../inputs/spellings.ts";
 import { checkVenue } from "./venue-options.ts";
 import { type FileAtVenue, twinDownloads } from "./side-by-side.ts";
@@ -62,11 +63,12 @@ export async function openVenues(sources: VenueSources, options: BarOptions): Pr
   const read: SpooledBars[] = [];
   const markets: { symbol: string; venue: string; bars: SpooledBars; funding: Funding | undefined }[] = [];
   const byVenue = filesByVenue(sources, options, findings);
-  const chosenVenue = splitMarketName(options.symbol ?? "").venue;
-  if (chosenVenue !== undefined) checkVenue("--symbol", chosenVenue, [...byVenue.keys()]);
+  const typed = typedMarkets(options);
+  for (const { venue } of typed) if (venue !== undefined) checkVenue("--symbol", venue, [...byVenue.keys()]);
   for (const [venue, files] of byVenue) {
-    if ((chosenVenue ?? venue) !== venue) continue;
-    const own = await openVenue(venue, files, sources, options);
+    const symbols = typed.filter((name) => (name.venue ?? venue) === venue).map(({ symbol }) => symbol);
+    if (typed.length > 0 && symbols.length === 0) continue;
+    const own = await openVenue(venue, files, sources, { ...options, symbols: undefined, ...symbolChoice(symbols) });
     read.push(...own.read);
     findings.push(...own.findings.map((finding) => ({ ...finding, sentence: `At ${venue}: ${finding.sentence}` })));
     for (const bars of own.traded)
@@ -81,6 +83,13 @@ export async function openVenues(sources: VenueSources, options: BarOptions): Pr
   return { read, traded, findings, funding: rates.length === 0 ? undefined : joinedFunding(rates) };
 }
 
+function typedMarkets({
+  symbol,
+  symbols = symbol === undefined ? [] : [symbol],
+}: BarOptions): ReturnType<typeof splitMarketName>[] {
+  return symbols.map((name) => splitMarketName(name));
+}
+
 async function openVenue(
   venue: string,
   files: VenueFiles,
@@ -90,7 +99,6 @@ async function openVenue(
   const wanted = given.wantedSymbols?.map((name) => splitMarketName(name));
   const options: BarOptions = {
     ...given,
-    symbol: given.symbol && splitMarketName(given.symbol).symbol,
     wantedSymbols: wanted?.filter((name) => (name.venue ?? venue) === venue).map(({ symbol }) => symbol),
     termsOf: (symbol) => descriptionOf(describedAs(instruments, symbol), symbol, venue),
   };
@@ -175,8 +183,8 @@ function downloadsAt(given: string, options: BarOptions, findings: Finding[]): F
   const { files, notes, skipped } = chooseFiles([given], options);
   findings.push(...notes.map((note) => readingNote(note)));
   if (skipped.length > 0) findings.push(dataFinding("warning", `Passed over: ${namesText(skipped, "; ")}.`));
-  const wanted = pairKey(splitMarketName(options.symbol ?? "").symbol);
-  const ofWanted = files.filter((path) => pairKey(downloadOf(path)?.symbol ?? path) === wanted);
+  const wanted = new Set(typedMarkets(options).map(({ symbol }) => pairKey(symbol)));
+  const ofWanted = files.filter((path) => wanted.has(pairKey(downloadOf(path)?.symbol ?? path)));
   const found = (ofWanted.length > 0 ? ofWanted : files).map((path) => {
     const venue = downloadOf(path)?.venue;
     if (venue !== undefined) return { venue, path };

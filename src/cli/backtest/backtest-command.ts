@@ -11,10 +11,9 @@ import { runChecked, type CheckedBacktest, type Checks } from "../../backtest/ch
 import { instrumentRows } from "../../backtest/instruments/describe-instruments.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import { unrecordedModelOf } from "../../backtest/model-calls/paid-calls.ts";
-import type { BacktestSettings } from "../../backtest/settings.ts";
 import { DAY_MS, timeText } from "../../data/time/bar-time.ts";
 import type { Parcel } from "../../lab/fleet/work.ts";
-import { isTrader, type Member, type Swarm } from "../../runs/inputs/swarm-file.ts";
+import { isTrader, type Swarm } from "../../runs/inputs/swarm-file.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
@@ -32,7 +31,6 @@ import { CONFIRM_COST } from "./luck-options.ts";
 import { openFleet } from "./open-fleet.ts";
 import { isFromPython, outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
-import { parameterDoubts } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepByVerdict } from "./step-by-verdict.ts";
@@ -100,7 +98,7 @@ export async function backtestCommand(
     notices.beforeRun(inputs, [
       ...symbolWarnings(sources),
       ...periodWarnings(inputs, sources),
-      ...warningsOf(inputs, code, settings, swarm),
+      ...warningsOf(inputs, code, swarm),
     ]);
     const paysForLayers = options.compare === true && unrecordedModelOf(file) !== undefined;
     checkRequest(options, { file, inputs, runs: paysForLayers ? 1 + MARKET_LAYERS.length : 1, option: CONFIRM_COST });
@@ -303,18 +301,14 @@ export function periodWarnings({ bars, others }: BacktestInputs, { reading }: Ba
 export function warningsOf(
   { warnings, funding }: BacktestInputs,
   code: readonly ManifestFile[],
-  settings: BacktestSettings,
   swarm?: Swarm,
 ): string[] {
-  const doubtsOf = (files: readonly ManifestFile[], parameters: Member["parameters"], member?: string): string[] => {
-    const source = files.map(({ path }) => boundedFile(path, BytesMax.text).toString()).join("\n");
-    const doubts = parameterDoubts(parameters, source, files[0].name, member);
-    if (funding === undefined && readsFundingRate(source))
-      doubts.push(`${files[0].name} reads the funding rate, and there is none without --funding`);
-    return doubts;
-  };
-  if (swarm === undefined) return [...doubtsOf(code, settings.parameters), ...warnings];
-  const coded = swarm.members.filter((member) => !isTrader(member));
-  const doubts = coded.flatMap(({ name, file, parameters }) => doubtsOf(codeFiles(file), parameters, name));
+  if (funding !== undefined) return [...warnings];
+  const strategies = swarm?.members.filter((member) => !isTrader(member)).map(({ file }) => codeFiles(file)) ?? [code];
+  const doubts = strategies
+    .filter((files) =>
+      readsFundingRate(files.map(({ path }) => boundedFile(path, BytesMax.text).toString()).join("\n")),
+    )
+    .map(([{ name }]) => `${name} reads the funding rate, and there is none without --funding`);
   return [...new Set(doubts), ...warnings];
 }

@@ -119,10 +119,7 @@ async function stressStrategy(
   const { inputs, settings } = advice ?? unadvised;
   const isConfirmed = options.confirmCost === true;
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
-  notices.beforeRun(inputs, [
-    ...periodWarnings(inputs, sources),
-    ...warningsOf(inputs, codeFiles(file), settings, swarm),
-  ]);
+  notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, codeFiles(file), swarm)]);
   const stress = await withWorkers({ sources, inputs, settings, bar }, options, (workers) =>
     runStress({ ...workers, ...extent }),
   );

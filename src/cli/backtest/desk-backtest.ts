@@ -106,7 +106,7 @@ function planOnDesk(options: Options, exchange: string): RunPlan {
   const roundTripMs = here("--latency", options.latency) ?? DEFAULT_MODEL.latencyMs;
   return {
     ...carriedPlan(options),
-    symbol: options.symbol === undefined ? undefined : [options.symbol],
+    symbol: options.symbol,
     cash: here("--cash", options.cash),
     leverage: here("--leverage", options.leverage),
     fee: here("--fee", options.fee),

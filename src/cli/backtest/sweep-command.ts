@@ -1,6 +1,7 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
+import { checkVaried } from "../../backtest/inputs/parameter-faults.ts";
 import { checkSweptSwarm } from "../../backtest/swarm/asked-swarm.ts";
 import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.ts";
@@ -81,6 +82,7 @@ export async function sweepCommand(
   const { space, search, remarks } = await withConsole("stderr", () => chooseSearch({ ...options, file, fixed }));
   checkSearch({ ...options, search }, space, fixed);
   if (swarm !== undefined) checkSweptSwarm(swarm, space);
+  checkVaried(file, space);
   const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
   for (const remark of remarks) terminal.log(remark);

@@ -29,7 +29,7 @@ export async function planSwarmTraders(file: string, flags: TraderFlags): Promis
   if ((flags.trader ?? flags.against ?? flags.anonymise) !== undefined)
     throw new UserError("--trader, --against and --anonymise need an AI trader alone, found a swarm");
   const loaded = await withConsole("stderr", () => loadInputs(sources));
-  const inputs = { ...loaded, warnings: warningsOf(loaded, codeFiles(file), settings, swarm) };
+  const inputs = { ...loaded, warnings: warningsOf(loaded, codeFiles(file), swarm) };
   const planned = memberOptions({ ...settings, ...inputs });
   const fitted = payingMembers(swarm).map((member) => {
     try {

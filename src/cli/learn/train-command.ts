@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { resolve } from "node:path";
+import { timeText } from "../../data/time/bar-time.ts";
 import { namesText } from "../../core/names-text.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
@@ -123,7 +124,7 @@ export async function trainCommand(
       ...(files.table === undefined ? [] : [`Table: ${files.table}`]),
       ...(out === undefined
         ? ["No model was written: name its file with --out."]
-        : [`Model: ${out}; backtest it with --from ${unseenFrom}`, `Report: ${files.report}`]),
+        : [`Model: ${out}; its backtests begin at ${timeText(card.trained.toMs)}`, `Report: ${files.report}`]),
     ],
   ];
   if (options.json === true)

@@ -74,7 +74,8 @@ export const PLAN_OPTIONS = {
   symbol: {
     flags: "--symbol <symbol>",
     help: "symbol to trade, unless the strategy lists its own; may be repeated",
-    commands: ON_A_DESK,
+    helpAt: { backtest: "symbol to use, if the data has several; may be repeated" },
+    commands: PLAN_COMMANDS,
     ...LIST,
   },
   holds: {

@@ -62,7 +62,7 @@ test("each option of a backtest either goes on to paper or is left out on purpos
   const { options } = addTraderFlags(addMarketFlags(addBacktestFlags(new Command())));
   const carried = new Set<string>(planNamesOf("backtest").filter((name) => planNamesOf("paper").includes(name)));
   const others = options.map((option) => option.attributeName()).filter((name) => !carried.has(name));
-  expect(Object.values(LEFT_OUT).join(" ").split(" ").sort()).toEqual([...others, "maxCost"].sort());
+  expect(Object.values(LEFT_OUT).join(" ").split(" ").sort()).toEqual([...others, "maxCost", "symbol"].sort());
 });
 
 const text = fc.stringMatching(/^[a-z][\w =.:]{0,6}$/);

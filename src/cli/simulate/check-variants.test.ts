@@ -46,7 +46,7 @@ test.each([
   ["network.high=9ms,soon,20ms,late", /found soon\n.*\n.*found late\nNothing has been run/],
   ["own.size=1,9", /with own.size=9, own-1 cannot be made\n.*too large/],
   ["own.size=1,big", /own.size: expected a number such as 1, found the text "big"/],
-  ["own.sise=1,2", /^the parameter own.sise: own.mjs never mentions this parameter; did you mean size\?\nNothing/],
+  ["own.sise=1,2", /^the parameter own.sise: own.mjs never reads this parameter; did you mean size\?\nNothing/],
   ["own.cuont=1,2", /did you mean count\?/],
   ["own.rules.limt=1,2", /did you mean limit\?/],
   ["own.file=own.mjs,gone.mjs", /there is no file .*gone.mjs/],

@@ -14,7 +14,7 @@ import { keysAt, member } from "../../world/scenario/known-keys.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { type ChangedFields, type Setting, setFields, settingText } from "../../world/scenario/set-fields.ts";
 import { unitWarnings } from "../../world/scenario/unit-warnings.ts";
-import { parameterDoubts } from "../backtest/parameter-doubts.ts";
+import { parameterFaults } from "../../backtest/inputs/parameter-faults.ts";
 import { fileDesksOf, withFileDesks } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 
@@ -119,9 +119,8 @@ function checkOwnParameters({ agents }: Scenario, file: string, { original }: Ch
           return doubtsOf(value as Parameters, knownValue as Parameters, `${owner}.${name}`);
         // An agent may pass a mapping on without naming its keys, so only a near miss counts within one.
         if (known !== earlier && nearest(name, Object.keys(known)) === undefined) return [];
-        // The known names count as mentioned. Written as a list, they leave the text fit for the parser.
-        const source = [...code, `;${JSON.stringify([...Object.keys(known), ...groupKeys])}`].join("\n");
-        return parameterDoubts({ [name]: value }, source, group.file, owner);
+        const reader = { source: code.join("\n"), file: group.file, member: owner, isNested: known !== earlier };
+        return parameterFaults({ [name]: value }, { ...reader, known: [...Object.keys(known), ...groupKeys] });
       });
     return doubtsOf(group.parameters, earlier, group.name);
   });

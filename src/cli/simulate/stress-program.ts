@@ -87,20 +87,9 @@ function addDataFlags(command: Command): Option[] {
 }
 
 /** @throws {UserError} */
-function asBacktestFlags({
-  symbol = [],
-  market,
-  queue,
-  set = [],
-  limit = [],
-  ...rest
-}: StressFlags): CandleStressOptions {
-  if (symbol.length > 1)
-    throw new UserError(
-      "--symbol chooses one instrument of --data: for a portfolio, leave it out and give their files",
-    );
+function asBacktestFlags({ market, queue, set = [], limit = [], ...rest }: StressFlags): CandleStressOptions {
   const layer = MARKET_LAYERS.find((name) => name === market);
   if (layer !== market)
     throw new UserError(`--market: with --data, expected one of ${MARKET_LAYERS.join(", ")}, found ${market}`);
-  return { ...rest, set, limit, symbol: symbol.at(0), market: layer, queueUrl: queue } as CandleStressOptions;
+  return { ...rest, set, limit, market: layer, queueUrl: queue } as CandleStressOptions;
 }

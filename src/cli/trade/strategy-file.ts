@@ -19,7 +19,7 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import { parameterDoubts } from "../backtest/parameter-doubts.ts";
+import { parameterFaults } from "../../backtest/inputs/parameter-faults.ts";
 import { symbolAt } from "./named-exchange.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
@@ -160,9 +160,8 @@ export async function openStrategyFile(
   const source = modulesOf(path)
     .map((module) => boundedFile(module, BytesMax.text).toString())
     .join("\n");
-  // A backtest only warns, but here a default that was meant to be replaced would trade.
-  const doubts = parameterDoubts(parameters, source, file);
-  if (doubts.length > 0) throw new UserError(doubts.join("\n"));
+  const faults = parameterFaults(parameters, { source, file });
+  if (faults.length > 0) throw new UserError(faults.join("\n"));
   const usesBars = isOnBars && settings?.books === undefined && remoteOf(create)?.onlyTalks() !== true;
   const lacksInterval = usesBars && intervalMs === undefined;
   const warnings = lacksInterval

@@ -28,7 +28,8 @@ const FUNDING = { everyMs: 8 * HOUR_MS, mean: 0.0001, swing: 0.0002, cycleMs: 12
 
 /** A sample as CSV: its candles or its funding rates, of the markets and for the bars that the options ask for. */
 export function sampleTable(sample: Sample, options: BarOptions, seed = 1): string {
-  const symbols = options.symbol === undefined ? (options.sample?.symbols ?? [SAMPLE_SYMBOL]) : [options.symbol];
+  const symbols =
+    options.symbol === undefined ? (options.symbols ?? options.sample?.symbols ?? [SAMPLE_SYMBOL]) : [options.symbol];
   if (options.wantsRates === true)
     return `time,symbol,funding_rate,${MADE_UP_COLUMN}\n${symbols.map((symbol) => rateRows(symbol)).join("")}`;
   const rowMs = rowMsFor(options.sample?.intervalsMs ?? [options.wantedIntervalMs ?? HOUR_MS]);

@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
 import { startKeepsNothing, useInSource } from "../../agents/parameters/use-in-source.ts";
 import { readsFundingRate } from "../../backtest/replay/strategy-sources.ts";
-import { parameterDoubts } from "./parameter-doubts.ts";
+import { parameterFaults } from "./parameter-faults.ts";
 
 const SOURCE = `/** With a stop. */ ({ parameters: { stoploss = 0.03, trail = true, side = "long" } }) => {}`;
 
 test.each([
   [{ stoploss: 0.01, trail: false, side: "short" }, /^$/],
-  [{ stoplos: 0.01 }, /never mentions.*did you mean.*stoploss/],
-  [{ stop: 0.01 }, /never mentions/],
+  [{ stoplos: 0.01 }, /never reads.*did you mean.*stoploss/],
+  [{ stop: 0.01 }, /never reads/],
   [{ trail: "False" }, /expected true or false/],
   [{ stoploss: "5%" }, /expected a number such as 0.03/],
 ])("--set of %j", (parameters, doubt) => {
-  expect(parameterDoubts(parameters, SOURCE, "a.ts").join()).toMatch(doubt);
+  expect(parameterFaults(parameters, { source: SOURCE, file: "a.ts" }).join()).toMatch(doubt);
 });
 
 test.each([
@@ -26,7 +26,9 @@ test.each([
   ['def on_bar(bar):\n    use(f"""\n# {p.stake} {bar.funding_rate}""")', true],
   ["def on_bar(bar):\n    use('\\'')  # p.stake isn't bar.funding_rate", false],
 ])("only comments hide what %j reads", (source, isRead) => {
-  expect(parameterDoubts({ stake: 1 }, source, "a")).toHaveLength(isRead ? 0 : 1);
+  expect(parameterFaults({ stake: 1 }, { source: `${source}\nuse(parameters)`, file: "a" })).toHaveLength(
+    isRead ? 0 : 1,
+  );
   expect(readsFundingRate(source)).toBe(isRead);
 });
 
@@ -35,4 +37,16 @@ test("a literal in a handler begins no comment", () => {
   expect([useInSource([handler], "size"), useInSource([handler], "stop")]).toEqual(["stored", "absent"]);
   const factory = '({ parameters }) => { const { size } = parameters; use("/*", size); /* Done. */ }';
   expect(startKeepsNothing(factory, [], "size")).toBe(false);
+});
+
+test.each([
+  ["({ market, parameters }) => buy(market, { qty: parameters.size })", true],
+  ["({ parameters: { size = 1 } }: Setup) => buy({ qty: size })", true],
+  ["(setup) => { const { size = 1 } = setup.parameters; buy({ qty: size }); }", true],
+  ["({ parameters }) => { const { size, ...rest } = parameters; buy({ qty: rest.qty }); }", false],
+  ["({ parameters }) => buy({ qty: 1, ...parameters })", false],
+  ['({ parameters }) => buy(parameters["qty"])', false],
+])("a word that %j only mentions is refused: %s", (source, isRefused) => {
+  const faults = parameterFaults({ qty: 1 }, { source, file: "a.ts" });
+  expect(faults).toEqual(isRefused ? ["--set qty: a.ts never reads this parameter; it has size"] : []);
 });
