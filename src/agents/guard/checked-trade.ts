@@ -44,7 +44,7 @@ export function checkedTrade(agent: HostedAgent, market: Market, side: SideName,
   if (stray !== undefined)
     throw new TypeError(`${place}.${stray}: expected it inside exits, as exits: { ${stray}: … }`);
   check(place, OPTIONS, options);
-  const { qty, price, triggerPrice, exits, expireAfter, reduceOnly, tag, at } = options;
+  const { qty, equity, price, triggerPrice, exits, expireAfter, reduceOnly, tag, at } = options;
   if (at !== undefined && triggerPrice !== undefined)
     throw new TypeError(`${place}.triggerPrice: an order with at: "close" has no triggerPrice`);
   const order: Unsized = {
@@ -65,7 +65,10 @@ export function checkedTrade(agent: HostedAgent, market: Market, side: SideName,
   const wantedQty = qty === undefined ? qtyFor(agent, market, order, options) : Number(qty);
   const qtyLots: Lots = qty === undefined ? lotsOf(market, wantedQty) : stepsOf(place, "qty", qty, market.instrument);
   agent.host.port.onRounded?.(market, qtyOf(market, qtyLots) / wantedQty);
-  return { ...order, qtyLots };
+  // A desk's order arrives at the price that it was sized at. In a backtest, the next opening may be far from that.
+  const isAtOpening = order.orderType === "market" && at === undefined && agent.host.port.store === undefined;
+  const isAllEquity = isAtOpening && equity !== undefined && fractionOf(`${place}.equity`, equity) === 1;
+  return { ...order, qtyLots, ...(isAllEquity && { isAllEquity }) };
 }
 
 function orderTypeOf({ price, triggerPrice }: TradeOptions): NonNullable<NewOrder["orderType"]> {

@@ -45,6 +45,7 @@ export class BarRisk {
   elsewhereUnits: Units = 0;
   readonly #engine: RiskEngine;
   readonly #account: MarginAccount;
+  readonly #rules: FillRules;
   readonly #ticker: Ticker;
   readonly #recorder: Pick<TrackRecorder, "markOrder">;
   readonly #limits: Limits;
@@ -111,6 +112,7 @@ export class BarRisk {
     );
     this.#engine = new RiskEngine(desk, { checks });
     this.#account = account;
+    this.#rules = rules;
     this.#ticker = ticker;
     this.#recorder = recorder;
   }
@@ -163,6 +165,7 @@ export class BarRisk {
 
   lotsOf({ request, legs: [leg] }: BarOrder, marketTicks: Ticks): Lots {
     const { size, side, exits } = request;
+    if (request.isAllEquity === true) return this.#lotsOfAllEquity(leg, marketTicks) || request.qtyLots;
     if (size === undefined) return request.qtyLots;
     this.#moveTo(marketTicks, side);
     const priceTicks = leg.limitTicks ?? leg.triggerTicks ?? marketTicks;
@@ -173,6 +176,18 @@ export class BarRisk {
       priceTicks: seenTicks,
       stopTicks: stopTicks === undefined ? undefined : stopTicks + seenTicks - priceTicks,
     });
+  }
+
+  /** What the equity buys with its costs, if no other market took any of it; 0 unless the order opens a position. */
+  #lotsOfAllEquity(leg: Leg, marketTicks: Ticks): Lots {
+    const account = this.#account;
+    if (account.lots !== 0) return 0;
+    const { takerMillionths, fixed } = this.#rules;
+    const priceTicks = takerTicks(leg, marketTicks, this.#rules);
+    const lotUnits = Math.max(1, Math.abs(priceTicks)) * account.terms.tickLotUnits;
+    const freedUnits = 0 - account.otherExposureUnits;
+    const affordableLots = account.affordableLots(signOf(leg.side), priceTicks, takerMillionths, fixed, freedUnits);
+    return Math.max(0, Math.min(Math.floor(account.equityAt(marketTicks) / lotUnits), affordableLots));
   }
 
   /** What `decide` would say of a plain order at the last close, and the price at which it would value it. */

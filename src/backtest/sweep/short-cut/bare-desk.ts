@@ -116,8 +116,8 @@ export class BareDesk implements BarClient {
     return row;
   }
 
-  lotsOf({ request }: BarOrder): Lots {
-    return request.qtyLots;
+  lotsOf(order: BarOrder, marketTicks: Ticks): Lots {
+    return this.#sleeve.desk.risk.lotsOf(order, marketTicks);
   }
 
   /** Without limits, the risk stage cuts a close to what the exits have left, and an entry to the cash. */
@@ -130,7 +130,7 @@ export class BareDesk implements BarClient {
       const priceTicks = takerTicks(leg, marketTicks, rules);
       const affordableLots = account.affordableLots(sign, priceTicks, rules.takerMillionths, rules.fixed);
       if (affordableLots >= lots) return lots;
-      // An entry with all of the equity is trimmed for its fee. That takes a whole lot, however large that is.
+      // An entry with nearly all of the equity is trimmed for its fee. That takes a whole lot, however large that is.
       const lostUnits = (lots - affordableLots - 1) * account.exposureOfLot(marketTicks);
       const isTrim = lostUnits <= TRIM_MAX * account.terms.leverage * account.equityAt(marketTicks);
       if (isTrim && affordableLots >= rules.instrument.qtyLotsMin) return affordableLots;
