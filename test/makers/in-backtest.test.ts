@@ -328,10 +328,10 @@ describe("on spot", () => {
     expect(findingOf(await run(maker(bid(6, 0.999)), cheap), "small orders")).toBeUndefined();
   });
 
-  test("a short sale takes a loan, or else a warning", async () => {
+  test("a short sale takes a loan, and is denied without one", async () => {
     expect(fillsOf(await run(maker(ask), data, { leverage: 2 }))).toEqual(["500 sell 5@1001"]);
     const short = await runPlain((agent, [market]) => void agent.sell(market, { qty: 1 }), data);
-    expect(findingOf(short, "short sales")).toContain("--holds");
+    expect([fillsOf(short), short.refusals]).toEqual([[], { freeBalance: 1 }]);
   });
 });
 

@@ -64,12 +64,15 @@ export class BarRisk {
     rules: FillRules,
     {
       limits,
+      instrumentLimits,
       currency,
       ticker,
       cashElsewhere,
       originMs,
       recorder,
     }: Pick<BacktestSettings, "limits"> & {
+      /** Those that count this market alone. */
+      readonly instrumentLimits: BacktestSettings["limits"];
       readonly currency: string;
       readonly ticker: Ticker;
       readonly cashElsewhere: number;
@@ -93,6 +96,8 @@ export class BarRisk {
     const desk = sibling === undefined ? own : { ...own, rates: sibling.desk.rates };
     desk.isReconciling[0] = false;
     this.#limits = desk.scopes.portfolio.limits = parseLimits(limits, instrument);
+    const ofInstrument = parseLimits(instrumentLimits, instrument);
+    for (const scope of desk.scopes.of(0, AGENT)) if (scope.kind === "instrument") scope.limits = ofInstrument;
     this.hasLossLimits = hasLossLimit(desk.scopes.portfolio);
     this.hasWindow = (this.#limits.windowOpens ?? this.#limits.windowCloses) !== undefined;
     const { grossExposureMax, netExposureMax, positionsMax } = this.#limits;
@@ -106,7 +111,7 @@ export class BarRisk {
     const applies = ({ reason, limits: names }: RiskCheck): boolean =>
       !reason.startsWith("hedge") &&
       !(this.#isSigned && reason === "selfCross") &&
-      (names?.some((name) => name in this.#limits) ?? true);
+      (names?.some((name) => name in this.#limits || name in ofInstrument) ?? true);
     const checks = RISK_CHECKS.filter(applies).map((check) =>
       check.reason === "freeBalance" ? this.#freeMargin(rules) : check,
     );

@@ -60,13 +60,6 @@ const KINDS = {
     what: "filled although worth less than 5, which Binance mostly refuses",
     advice: "give the market's own minimum, as in --min-notional 5",
   },
-  spotShort: {
-    check: "short sales",
-    severity: "warning",
-    noun: "sale",
-    what: "short at a spot exchange, which would deny that",
-    advice: "start with coins, as in --holds BTC=0.1, or use a perpetual's recording",
-  },
   hedgeWaits: {
     check: "hedges",
     severity: "warning",

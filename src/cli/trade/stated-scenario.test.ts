@@ -279,6 +279,19 @@ test("a backtest keeps the file's limits beneath its own, and names every other 
   await expect(backtest(strategy({ cash: { USD: 1 } }))).rejects.toThrow("cannot set its desk");
 });
 
+test("a backtest keeps the limits that a file sets for one instrument or one member", async () => {
+  const { instrument } = await backtest(strategy(undefined));
+  const capped = (scope: string, of: string): object => ({
+    limits: [{ scope, of, limit: "grossExposureMax", value: 50 }],
+  });
+  const values = ({ openTrades }: BacktestRecord): number[] => openTrades.map(({ qty }) => Math.round(qty * 10) / 10);
+  const own = await backtest(strategy(capped("instrument", instrument)));
+  expect([values(own), doubts(own)]).toEqual([[0.5], []]);
+  expect(values(await backtest(strategy(capped("instrument", "OTHER"))))).toEqual([1]);
+  const ofAnn = await backtest(swarm(capped("strategy", "ann")));
+  expect([values(ofAnn), doubts(ofAnn)]).toEqual([[0.5, 1], []]);
+});
+
 test("a sweep's short cut, which knows no limits, is not taken for a file that has some", async () => {
   const bars = barsOf(
     [
