@@ -109,3 +109,15 @@ def test_a_maker_shows_the_parts_of_its_profit() -> None:
     result = BacktestResult(pd.Series(), equity, none, none, none, findings, {"maker": maker}, Path("run"))
     assert repr(result).split()[:6] == ["spread", "1.5", "inventory", "-2.0", "profit", "-0.5"]
     assert "+1.50" in result._repr_html_()
+
+
+def test_a_rerun_under_the_limits_of_a_desk_stands_beside_the_result() -> None:
+    weights = pd.Series([0.9, 0.0, 0.9], DAYS.index[[0, 5, 7]])
+    closes = pd.Series([100.0, 100, 100, 92, 84, 77, 68, 68, 68, 68, 68, 100, 140], DAYS.index[:13])
+    result = backtest(weights, closes, **QUICK)
+    stated = backtest(weights, closes, limit={"dailyLossMax": "10%", "drawdownMax": "25%"}, **QUICK)
+    assert result.with_default_limits is not None
+    assert result.with_default_limits["total_return"] == stated.performance["total_return"] < 0
+    assert stated.with_default_limits is None
+    assert "With limits" in repr(result)
+    assert f"limits {stated.performance['total_return']:+.1%}" in result._repr_html_()

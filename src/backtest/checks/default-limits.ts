@@ -69,7 +69,7 @@ function findingOf(record: BacktestRecord, other: BacktestRecord): Finding {
   const effect = isStopped
     ? `stopped new entries on ${new ReportClock(record).closing(stoppedMs)} (${lossText("drawdown")})`
     : `held entries back (${reachedText(record)})`;
-  const sentence = `In paper and live trading, the default loss limits would have ${effect}. The rerun with these limits returns ${gainOf(other)} instead of ${gainOf(record)}.`;
+  const sentence = `In live trading, the default loss limits would have ${effect}. The rerun with these limits returns ${gainOf(other)} instead of ${gainOf(record)}.`;
   return { check: LIVE_LIMITS, severity: "warning", sentence };
 }
 
