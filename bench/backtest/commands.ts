@@ -8,6 +8,7 @@ import type { Performance } from "../../src/runs/performance/performance.ts";
 import { type BenchRow, median, spreadOf } from "../row.ts";
 import { writeCandles, writeFunding, writeScores, writeShares, writeUniverse } from "./candles.ts";
 import { CHECKOUT, type Cost, costOf } from "./command-cost.ts";
+import { SINGLE_RUN } from "./single-run.ts";
 
 const bench = "commands";
 const HOURS = 6 * 8_766;
@@ -51,7 +52,7 @@ const onShares = (count: number): Job => ({
   name: `${count.toLocaleString("en-US")} files, --no-check`,
   prepare: (folder) => {
     const data = writeShares(join(folder, "shares"), { count, days: DAYS });
-    return ["backtest", strategy("sma-cross.ts"), "--no-check", ...CASH, "--data", data];
+    return ["backtest", strategy("sma-cross.ts"), ...SINGLE_RUN, ...CASH, "--data", data];
   },
 });
 

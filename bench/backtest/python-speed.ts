@@ -9,6 +9,7 @@ import { type BenchRow, spreadOf } from "../row.ts";
 import { writeCandles, writeShares } from "./candles.ts";
 import { costOf } from "./command-cost.ts";
 import { python } from "./peers.ts";
+import { SINGLE_RUN } from "./single-run.ts";
 
 const bench = "Python";
 const CASH = 1_000_000;
@@ -90,7 +91,7 @@ function jobRows(
 }
 
 function ownRun({ file }: Job, data: string, runs: string): Run {
-  const terms = ["--cash", String(CASH), "--fee", "0.1%", "--no-check", "--runs", runs, "--json", "-q"];
+  const terms = ["--cash", String(CASH), "--fee", "0.1%", ...SINGLE_RUN, "--runs", runs, "--json", "-q"];
   const { seconds, output } = costOf(["backtest", join(import.meta.dirname, file), "--data", data, ...terms]);
   const { performance } = JSON.parse(output) as { performance: Performance };
   return { seconds, trades: performance.trades, profit: (performance.totalReturn ?? NaN) * CASH };

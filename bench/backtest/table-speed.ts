@@ -10,6 +10,7 @@ import { CHECKOUT } from "./command-cost.ts";
 import { peerRun } from "./python-speed.ts";
 import { CASH } from "./random-trades.ts";
 import { type Variant, vectorbtRun } from "./vectorbt-speed.ts";
+import { SINGLE_RUN } from "./single-run.ts";
 
 const bench = "tables";
 const CROSS = join(import.meta.dirname, "python/cross_table.py");
@@ -74,7 +75,7 @@ function besideTypeScript(data: string): Pair {
 }
 
 function besideBacktestingPy(data: string): Pair {
-  const { seconds, result } = ownRun(["backtest", CROSS, ...TERMS, "--no-check"], data);
+  const { seconds, result } = ownRun(["backtest", CROSS, ...TERMS, ...SINGLE_RUN], data);
   const { trades, totalReturn } = result.performance;
   const theirs = peerRun("backtesting", dirname(data), { seconds, trades, profit: (totalReturn ?? NaN) * CASH });
   return { name: "one backtest", against: "backtesting.py", target: "<= 1", ours: seconds, theirs: theirs?.seconds };

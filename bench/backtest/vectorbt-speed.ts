@@ -9,6 +9,7 @@ import { writeCandles, writeShares } from "./candles.ts";
 import { type Cost, costOf } from "./command-cost.ts";
 import { python } from "./peers.ts";
 import { CASH } from "./random-trades.ts";
+import { SINGLE_RUN } from "./single-run.ts";
 
 const AGENT = join(import.meta.dirname, "sma-cross.ts");
 const DAYS = 2_520;
@@ -39,7 +40,7 @@ export function benchVectorbt(
     const [few, many] = [symbols / 10, symbols].map((count) => ({
       name: `${count} files of 2,520 days`,
       data: writeShares(join(folder, `shares-${count}`), { count, days: DAYS }),
-      args: ["backtest", AGENT, "--no-check"],
+      args: ["backtest", AGENT, ...SINGLE_RUN],
       target: ">= 0.5 x",
     }));
     const lengths = ["--vary", `fast=5..${4 + FAST_LENGTHS}`, "--vary", `slow=40..${38 + (2 * runs) / FAST_LENGTHS}:2`];

@@ -84,6 +84,20 @@ test("a stored test is listed, compared and reported by its figures out of sampl
   await expectCompared();
 });
 
+test("a drawdown out of sample that would stop a desk is a doubt, unless that limit is lifted", async () => {
+  const checksWith = async (limits: Record<string, string>): Promise<string[]> => {
+    const { findings } = await sweep({
+      ...COMMON,
+      limits,
+      vary: { side: ["buy"] },
+      strategy: holder(() => ({ qty: 90 })),
+    });
+    return findings.map(({ check }) => check);
+  };
+  expect(await checksWith({})).toContain("walk-forward limits");
+  expect(await checksWith({ drawdownMax: "none" })).not.toContain("walk-forward limits");
+});
+
 test("a loss out of sample is critical, whatever the best variant made", async () => {
   const data = {
     ACME: days(Array.from({ length: 41 }, (_, day) => 100 + day / 4 + 5 * Math.abs(((day + 1) % 10) - 5))),

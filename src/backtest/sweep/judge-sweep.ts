@@ -8,7 +8,6 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { countTrials } from "../../runs/performance/trials.ts";
 import { LOSS_LIMITS } from "../../desk/model/limits.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
-import { LIVE_LIMITS } from "../checks/default-limits.ts";
 import { withOutsideTests } from "../checks/look-ahead.ts";
 import type { OutsideTest } from "../checks/outside-tests.ts";
 import { luckFindings } from "../luck/backtest-luck.ts";
@@ -92,7 +91,7 @@ function* walkForwardFindings({ walkForward, best }: Sweep): Generator<Finding> 
   if (stoppedMs === undefined || !(share in best.defaultLimits)) return;
   const gain = record.daily.equity[record.daily.timeMs.indexOf(stoppedMs)] / record.startingCash - 1;
   const sentence = `Out of sample the equity was ${defaultPercent}% below its peak on ${new ReportClock(record).closing(stoppedMs)}, at a return of ${signed(percentText(gain))}. By default, paper and live stop new entries there.`;
-  yield { check: LIVE_LIMITS, severity: "warning", sentence };
+  yield { check: "walk-forward limits", severity: "warning", sentence };
 }
 
 function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Sweep): Generator<Finding> {

@@ -161,6 +161,7 @@ function sweepText(sweep: JudgedSweep): string {
           [
             "history",
             "walk-forward",
+            "walk-forward limits",
             "failures",
             "short cut",
             "objective",
