@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from random import Random
 from typing import Any
 
 import numpy as np
@@ -75,6 +76,78 @@ def test_a_week_or_a_month_trades_once_it_is_over(freq: str, day: str) -> None:
     assert f"{backtest(pd.Series(0.5, candles.index[[1]]), candles, **QUICK).fills['time'][0]:%m-%d}" == day
 
 
+def days_of(weights: Any, data: Any, **options: Any) -> list[str]:
+    return [f"{time:%m-%d %H:%M}" for time in backtest(weights, data, **QUICK, **options).fills["time"]]
+
+
+def test_a_weight_waits_for_the_first_opening_after_it_is_known() -> None:
+    assert trades_of(HALF.shift(freq="30min")) == TRADES
+    assert trades_of(HALF.rename_axis("known_at")) == [(2, "DATA", 50), (5, "DATA", -50)]
+    assert trades_of(HALF.to_frame("DATA").assign(known_at=TIMES[[4, 4]].where([True, False]))) == [
+        (4, "DATA", 50),
+        TRADES[1],
+    ]
+    assert trades_of(HALF.shift(freq="1h"), HOURS.shift(freq="1h"), stamps="close") == TRADES
+    assert trades_of(HALF.set_axis(TIMES[[0, 5]])) == [(1, "DATA", 50), TRADES[1]]
+    # Of the weights within one bar, the last one counts.
+    assert trades_of(pd.Series([0.2, 0.5, np.nan], TIMES[:3]), interval="4h") == [(4, "DATA", 50)]
+
+
+def test_weights_without_a_zone_take_that_of_the_candles() -> None:
+    candles = HOURS.tz_convert("America/New_York").rename_axis("time").reset_index()
+    assert trades_of(HALF.tz_convert("America/New_York").tz_localize(None), candles) == TRADES
+
+
+def test_a_month_that_ends_on_a_weekend_is_traded_on_monday() -> None:
+    days = walk(70).set_axis(pd.bdate_range("2024-02-01", periods=70))
+    ends = pd.Series([0.5, 0, 0.5, 0], pd.date_range("2024-02", periods=4, freq="ME"))
+    for index in (
+        ends.index,
+        pd.period_range("2024-02", periods=4, freq="M"),
+        pd.date_range("2024-02", periods=4, freq="MS"),
+    ):
+        assert days_of(ends.set_axis(index), days) == ["03-01 00:00", "04-01 00:00", "05-01 00:00"]
+
+
+def test_a_daily_weight_under_the_last_candle_begins_no_further_day() -> None:
+    hours = walk(24 * 5)
+    weights = pd.Series([0.5, 0, 0.5, 0], hours.index[23:-24:24])
+    assert days_of(weights, hours) == [f"01-0{day} 00:00" for day in (2, 3, 4, 5)]
+
+
+ZONES = [None, "UTC", "America/New_York", "Europe/Berlin", "Asia/Kolkata", "Australia/Sydney"]
+PERIODS = {"30min": ["30min", "h", "4h", "D"], "h": ["h", "4h", "D", "W"], "D": ["D", "W", "W-FRI", "MS", "ME", "M"]}
+
+
+@pytest.mark.parametrize("seed", range(14))
+def test_weights_that_hold_the_move_of_their_own_period_earn_nothing(seed: int) -> None:
+    """Prices move in every other period, and a weight bets on the move of its period. On time, it meets flat prices."""
+    random = Random(seed)
+    step, zone = random.choice(list(PERIODS)), random.choice(ZONES)
+    period = random.choice(PERIODS[step])
+    count = 500 if period in ("h", "30min", "4h") or step == "D" else 1500
+    times = pd.date_range(random.choice(["2023-03-08", "2023-10-26"]), periods=count, freq=step, tz=zone or "UTC")
+    times = times if zone else times.tz_localize(None)
+    if random.random() < 0.5:
+        times = times[times.day_of_week < 5]
+        times = times[times.indexer_between_time("09:30", "15:30")] if step != "D" else times
+    rows = pd.Series(np.arange(len(times)), times)
+    groups = rows.groupby(times.tz_localize(None).to_period("M")) if period == "M" else rows.resample(period)
+    first_rows = groups.first().dropna()
+    moves = [random.choice([-1, 1]) * (at % 2) for at in range(len(first_rows))]
+    change = pd.Series(moves, first_rows.astype(int)).reindex(range(len(times))).ffill().to_numpy()
+    close = 10_000 + change.cumsum()
+    opening = close - change
+    prices = {"open": opening, "high": np.maximum(opening, close), "low": np.minimum(opening, close), "close": close}
+    weights = pd.Series(moves, first_rows.index) * 0.5
+    if zone and period in ("D", "W", "W-FRI", "MS", "ME") and random.random() < 0.5:
+        weights = weights.tz_localize(None)
+
+    result = backtest(weights, pd.DataFrame({**prices, "volume": 1e9}, times), fee=0, slippage=0, cash=1e6, **QUICK)
+    assert len(result.fills) >= len(weights) - 3
+    assert result.performance["total_return"] == pytest.approx(0, abs=1e-12), (step, period, zone)
+
+
 def test_a_tolerance_spares_small_trades_and_the_run_replays() -> None:
     candles = walk(100)
     results: list[BacktestResult] = [
@@ -93,17 +166,19 @@ def test_a_tolerance_spares_small_trades_and_the_run_replays() -> None:
         (HOURS, HOURS["close"], "the weights come first"),
         (HALF, {"A@binance": HOURS}, "the candles of one venue"),
         ([HALF, HALF], HOURS, "give finished weights alone"),
-        (HALF.shift(freq="10h"), HOURS, "no candle opens at 2024-01-01 12:00"),
-        (HALF.shift(freq="-3h"), HOURS, "no candle opens at 2023-12-31 23:00"),
-        (HALF.shift(freq="30min"), HOURS, "no candle opens at 2024-01-01 02:30"),
-        (HALF.set_axis(pd.to_datetime(["2024-01-02", "2024-02-01"])), walk(9, freq="D"), "opens on 2024-02-01"),
+        (HALF.shift(freq="10h"), HOURS, "all of them lie after the candles, which run from 2024-01-01 00:00"),
+        (HALF.shift(freq="-30D"), HOURS, "all of them lie before the candles"),
         (HALF.replace(0.0, np.inf), HOURS, "found inf for DATA at 2024-01-01 05:00"),
         (HALF * np.nan, HOURS, "all are NaN"),
         (HALF[:0], HOURS, "the frame is empty"),
         (HALF.astype(str), HOURS, "expected numbers or booleans for DATA"),
-        (HALF.reset_index(drop=True), HOURS, "opening times as the index, found 0"),
+        (HALF.reset_index(drop=True), HOURS, "times as the index, found 0"),
         (pd.concat([HALF, HALF]), HOURS, "two rows for 2024-01-01 02:00"),
-        (HALF.tz_localize(None), HOURS.tz_convert("Asia/Tokyo"), r'use tz_localize\("Asia/Tokyo"\)'),
+        (
+            HALF.tz_localize(None).rename("B"),
+            {"DATA": HOURS.tz_convert("Asia/Tokyo"), "B": HOURS},
+            r'use tz_localize\("Asia/Tokyo"\)',
+        ),
         (HALF.to_numpy(), HOURS, "a Series or frame of weights, found ndarray"),
     ],
 )

@@ -179,10 +179,10 @@ def _run(
     if isinstance(strategy, pd.Series | pd.DataFrame):
         if command != "backtest":
             raise TypeError(f"strategy: {command} needs a class or a file, such as a TableStrategy, and not weights")
-        from .given_weights import NOT_CHECKED, class_of_weights
+        from .given_weights import class_of_weights
 
-        strategy = class_of_weights(strategy, stored, options["data"])
-        tests.append(_test_text(NOT_CHECKED))
+        strategy, outcome = class_of_weights(strategy, stored)
+        tests.append(_test_text(outcome))
     strategies = [] if strategy is None else _listed(strategy)
     if is_training and len(strategies) > 1:
         raise TypeError("strategy: expected one class or file, since a model learns from one strategy's features")

@@ -165,18 +165,18 @@ def _with_period_ends(frame: pd.DataFrame) -> pd.DataFrame:
     """The figure of a week or a quarter is not known before its end."""
     frame = frame.copy(deep=False)
     if isinstance(frame.index, pd.PeriodIndex):
-        frame.index = _ends(frame.index).rename("known_at" if frame.index.name == "known_at" else _PERIOD_END)
+        frame.index = period_ends(frame.index).rename("known_at" if frame.index.name == "known_at" else _PERIOD_END)
     if isinstance(frame.index, pd.DatetimeIndex) and frame.index.name is None and "time" not in frame.columns:
         frame = frame.rename_axis("time")
     for name, column in frame.items():
         if isinstance(column.dtype, pd.PeriodDtype):
-            frame[name] = _ends(pd.PeriodIndex(column))
+            frame[name] = period_ends(pd.PeriodIndex(column))
             if name != "known_at" and not isinstance(frame.index, pd.DatetimeIndex) and _PERIOD_END not in frame:
                 frame = frame.rename(columns={name: _PERIOD_END})
     return frame
 
 
-def _ends(periods: pd.PeriodIndex) -> pd.DatetimeIndex:
+def period_ends(periods: pd.PeriodIndex) -> pd.DatetimeIndex:
     ends = periods.to_timestamp(how="end").ceil("ms")
     # The engine reads midnights as dates, which count from their end.
     return ends - pd.Timedelta(days=1) if ends.equals(ends.normalize()) else ends

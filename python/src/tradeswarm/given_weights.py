@@ -1,50 +1,56 @@
 """Makes a strategy of weights that a notebook has computed beforehand."""
 
 import difflib
+import json
+import tempfile
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from .candle_times import CandleTimes, read_candle_times
-from .frames import AT_VENUE, Table, tables_in
+from .command import run_command
+from .frames import AT_VENUE, Table, period_ends
 from .look_ahead.variables import Outcome
 from .tables.strategy import TableStrategy
 
-NOT_CHECKED = Outcome(
-    "not checked",
+_NOT_CHECKED = (
     "Look-ahead cannot be checked in weights that were computed beforehand: "
-    "compute them in the method weights of a TableStrategy.",
+    "compute them in the method weights of a TableStrategy."
 )
 _UNNAMED = "DATA"
 """The symbol of candles that name none."""
-_DAY = pd.Timedelta(days=1)
-_EVENING = pd.Timedelta(hours=8)
-"""A day may open so long before its midnight, as that of a future or a currency does."""
+_KNOWN_AT = "known_at"
 _NAMES_MAX = 10
+_READING = (
+    *("data", "symbol", "columns", "time_zone", "date_order", "decimal_mark", "stamps", "price_scale"),
+    *("interval", "instruments", "instrument"),
+)
+"""The options that say how the candles are read. The period is not among them, since weights may reach beyond it."""
 
 
-def class_of_weights(weights: Table, options: Mapping[str, Any], data: object) -> type[TableStrategy]:
-    """A table that holds the weights. `options` are those of the run, with files for frames, and `data` is as given."""
+def class_of_weights(weights: Table, options: Mapping[str, Any]) -> tuple[type[TableStrategy], Outcome]:
+    """A table that holds the weights, and what to say of look-ahead. `options` have files in place of frames."""
     if options.get("luck") is not None:
         raise ValueError("luck: weights that were computed beforehand do not fit other histories: use a TableStrategy")
     if any(AT_VENUE.match(path) for path in options["data"]):
         raise ValueError("weights: expected the candles of one venue, without its name: for several, write a strategy")
     if isinstance(weights, pd.DataFrame) and {"open", "close"} <= {str(name).lower() for name in weights.columns}:
         raise ValueError("weights: found the columns of candles: the weights come first, and then the candles")
-    # Weights after the end of the period are as fine as candles are.
-    markets = read_candle_times(options)
-    frame = _by_symbol(_wide(weights), [market.symbol for market in markets])
-    given = _as_times(frame.index)
-    times = _openings_of_days(given, markets)
-    has_dates = times is not None
-    if times is None:
-        times = _times_in_utc(given, options.get("time_zone"), data)
-        _check_ends(times, markets)
-    return _class_holding(
-        times.as_unit("ns").to_numpy("datetime64[ns]"), list(frame.columns), _numbers(frame), has_dates
-    )
+    weights = _wide(weights)
+    known_at = weights.index if weights.index.name == _KNOWN_AT else None
+    if isinstance(weights, pd.DataFrame) and _KNOWN_AT in weights.columns:
+        known_at, weights = pd.Index(weights[_KNOWN_AT]), weights.drop(columns=_KNOWN_AT)
+    rows, placed = _rows_of(weights.index, known_at, options)
+    frame = _by_symbol(weights, placed["symbols"])
+    numbers = _numbers(frame)
+
+    # Of the weights that go to one row, the newest that says anything counts.
+    order = np.lexsort((frame.index.argsort().argsort(), ~np.isnan(numbers).all(axis=1), rows))
+    kept = order[np.append(rows[order][1:] != rows[order][:-1], True)]
+    table = _class_holding(rows[kept], list(frame.columns), numbers[kept], placed["hasDates"])
+    return table, Outcome("not checked", f"{_NOT_CHECKED} {placed['rule']}")
 
 
 def _class_holding(times: Any, symbols: list[str], numbers: Any, has_dates: bool) -> type[TableStrategy]:
@@ -58,10 +64,42 @@ def _class_holding(times: Any, symbols: list[str], numbers: Any, has_dates: bool
             index = pd.DatetimeIndex(candles.index)
             opening = (index.tz_localize(None).normalize() if has_dates else index.tz_convert(None)).to_numpy()
             kept = (times >= opening[0]) & (times <= opening[-1]) if len(opening) else slice(0)
-            rows = index[opening.searchsorted(times[kept])] if has_dates else pd.DatetimeIndex(times[kept], tz="UTC")
-            return pd.DataFrame(numbers[kept], rows, symbols)
+            return pd.DataFrame(numbers[kept], index[opening.searchsorted(times[kept])], symbols)
 
     return Weights
+
+
+def _rows_of(index: "pd.Index[Any]", known_at: "pd.Index[Any] | None", options: Mapping[str, Any]) -> tuple[Any, Any]:
+    """Ask the engine, which has the rule for when a value counts. Return the rows, and its other answers."""
+    if index.hasnans:
+        raise TypeError("weights: expected times as the index, found a missing time")
+    times = {
+        "times": _texts(index, "the index"),
+        "areEnds": isinstance(index, pd.PeriodIndex),
+        "knownAt": None if known_at is None else _texts(known_at, _KNOWN_AT),
+    }
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "times.json").write_text(json.dumps(times))
+        placed = run_command(["data", "weights"], {**{name: options.get(name) for name in _READING}, "out": folder})
+        rows = np.fromfile(Path(folder, "rows.f64")).astype("int64").astype("datetime64[ms]")
+    return rows.astype("datetime64[ns]"), placed
+
+
+def _texts(index: "pd.Index[Any]", place: str) -> list[str]:
+    """Times in ISO 8601, with their offsets if they have a zone. A missing one is empty."""
+    if isinstance(index, pd.PeriodIndex):
+        index = period_ends(index)
+    if index.inferred_type not in ("datetime64", "datetime", "date"):
+        raise TypeError(f"weights: expected times as {place}, found {index[:1].tolist()[0]!r}")
+    times = pd.DatetimeIndex(index)
+    local = times.tz_localize(None)
+    texts = np.datetime_as_string(local.to_numpy(), unit="ms")
+    if times.tz is not None:
+        minutes = ((local - times.tz_convert(None)) // pd.Timedelta(minutes=1)).fillna(0).astype(int)
+        offsets, places = np.unique(minutes, return_inverse=True)
+        written = np.array([f"{'-' if each < 0 else '+'}{abs(each) // 60:02}:{abs(each) % 60:02}" for each in offsets])
+        texts = np.char.add(texts, written[places])
+    return list(np.where(times.isna(), "", texts).tolist())
 
 
 def _wide(weights: Table) -> Table:
@@ -99,59 +137,6 @@ def _by_symbol(weights: Table, symbols: Sequence[str]) -> pd.DataFrame:
     if frame.columns.has_duplicates:
         raise ValueError(f"weights: there are two columns for {frame.columns[frame.columns.duplicated()][0]}")
     return frame
-
-
-def _as_times(index: "pd.Index[Any]") -> pd.DatetimeIndex:
-    if isinstance(index, pd.PeriodIndex):
-        index = index.to_timestamp()
-    if index.inferred_type not in ("datetime64", "datetime", "date") or index.hasnans:
-        found = "a missing time" if index.hasnans else repr(index[:1].tolist()[0])
-        raise TypeError(f"weights: expected the candles' opening times as the index, found {found}")
-    return pd.DatetimeIndex(index)
-
-
-def _openings_of_days(times: pd.DatetimeIndex, markets: Sequence[CandleTimes]) -> pd.DatetimeIndex | None:
-    """Midnights are dates if the candles are daily, and a market's day opens in its own zone. None for other times."""
-    if not (times == times.normalize()).all():
-        return None
-    openings = []
-    for market in markets:
-        opening = market.openings
-        if len(opening) < 2 or (opening[1:] - opening[:-1]).min() < pd.Timedelta(hours=23):
-            return None
-        local = opening.tz_convert(market.time_zone).tz_localize(None)
-        openings.append((local + _EVENING).normalize().to_series())
-    by_day = pd.concat(openings).groupby(level=0).max()
-    steps = by_day.index.to_series().diff()
-    # A week or a month may be stamped with any of its days.
-    reach = steps.max() - _DAY if steps.min() > 5 * _DAY else 0 * _DAY
-    found = by_day.reindex(times.tz_localize(None), method="ffill", tolerance=reach)
-    if found.hasnans:
-        raise ValueError(f"weights: no candle opens on {found.index[found.isna()].min():%Y-%m-%d}")
-    return pd.DatetimeIndex(found)
-
-
-def _times_in_utc(times: pd.DatetimeIndex, time_zone: str | None, data: object) -> pd.DatetimeIndex:
-    if times.tz is not None:
-        return times.tz_convert("UTC")
-    zones = {str(zone) for table in tables_in(data) if (zone := getattr(table.index, "tz", None)) is not None}
-    if time_zone is None and zones - {"UTC"}:
-        # As UTC, each weight could meet a candle that is hours earlier than the one that it was computed from.
-        zone = min(zones - {"UTC"})
-        raise ValueError(f'weights: their times have no zone, unlike those of the candles: use tz_localize("{zone}")')
-    try:
-        return times.tz_localize(time_zone or "UTC", ambiguous="infer").tz_convert("UTC")
-    except Exception as error:
-        raise ValueError(f"weights: their times cannot be read as those of {time_zone}: {error}") from None
-
-
-def _check_ends(times: pd.DatetimeIndex, markets: Sequence[CandleTimes]) -> None:
-    """The class drops the rows beyond its frame, since that may be a cut one. So the ends are checked here."""
-    ends = pd.to_datetime([each.openings[at] for each in markets for at in (0, -1)], utc=True)
-    outside = times[(times < ends.min()) | (times > ends.max())]
-    if len(outside) > 0:
-        span = f"the first opens at {ends.min()}, and the last at {ends.max()}"
-        raise ValueError(f"weights: no candle opens at {outside.min()}: {span}")
 
 
 def _numbers(frame: pd.DataFrame) -> Any:

@@ -82,10 +82,10 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
       exitWith(await (await commands()).exportCommand(files, options)),
     );
 
-  addBacktestFlags(printing(data.command("frames", { hidden: true })))
-    .addOption(sharedOption("outFolder", "where the Python package expects the columns").makeOptionMandatory())
+  addBacktestFlags(printing(data.command("weights", { hidden: true })))
+    .addOption(sharedOption("outFolder", "where the Python package has the times of its weights").makeOptionMandatory())
     .action(async (options: BacktestFlags & { readonly out: string }) => {
-      exitWith(await (await import("./frames-command.ts")).framesCommand(options));
+      exitWith(await (await import("./weights-command.ts")).weightsCommand(options));
     });
 
   slicing(sub("sql", "run a DuckDB query; each Parquet file in the folder is a table"))

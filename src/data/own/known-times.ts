@@ -89,10 +89,14 @@ export class KnownTimes {
       sentences.push("If its times say when each value was known, name their column known_at.");
     }
     sentences.push(...new Set([...(holds.numbers ? this.#times : times).assumptions, ...(knownAt?.assumptions ?? [])]));
-    const isSlow = times.spans.has("day") && usualStepMs(this.#labels) >= WEEK_MS;
-    if (isSlow && holds.numbers && knownAt === undefined && delayMs === 0 && marks === undefined)
-      sentences.push("Weekly and monthly figures often come out later than that: if these do, add --extra-delay.");
     return sentences.join(" ");
+  }
+
+  /** Whether the rows are dates a week or more apart, of which nothing says when they came out. */
+  get mayComeLater(): boolean {
+    const { times, knownAt, marks, delayMs } = this.#table;
+    const isUnaided = knownAt === undefined && marks === undefined && delayMs === 0;
+    return isUnaided && times.spans.has("day") && usualStepMs(this.#labels) >= WEEK_MS;
   }
 
   get #mayHaveGrid(): boolean {

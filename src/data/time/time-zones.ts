@@ -82,6 +82,12 @@ export function zoneOfMidnights(
   );
 }
 
+/** Of some zones, the one in which a date ends last. */
+export function latestZone(zones: readonly string[]): string | undefined {
+  const offsetMsOf = (zone: string): number => calendarOf(zone).offsetMs(Date.UTC(2024, 0));
+  return zones.toSorted((a, b) => offsetMsOf(a) - offsetMsOf(b)).at(0);
+}
+
 /** A time of day in a zone. */
 export interface LocalClock {
   readonly timeZone: string;

@@ -14,7 +14,10 @@ export function rowClockOf(universe: Universe, market: Market): RowClock {
 }
 
 /** Makes a function from the opening of a market's bar to the time of its row. Bars of whole days go by their dates. */
-export function rowTimesOf(universe: Universe, market: Market): (openMs: number) => number {
+export function rowTimesOf(
+  universe: Pick<Universe, "intervalMs" | "traitsOf">,
+  market: Market,
+): (openMs: number) => number {
   if (!isWholeDays(universe.intervalMs)) return (openMs) => openMs;
   const { days = DAYS_OF_UTC } = universe.traitsOf(market);
   return (openMs) => days.dayNumber(openMs + EVE_MS) * DAY_MS;
