@@ -34,7 +34,7 @@ const KINDS = [
   {
     kind: "walk-forward",
     command: `${SWEEP} --walk-forward 365:180 --runs`,
-    shows: /in-sample best of 2/,
+    shows: /out of sample, in \d windows that chose among 2 runs/,
     refusal: /is a walk-forward test.*backtest --set/,
   },
   {
