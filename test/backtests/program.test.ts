@@ -71,18 +71,11 @@ test("sweep() returns what --json prints, for a file and for a function on array
 });
 
 test("what was inferred is printed, an option overrides the file, and a symbol that nothing fits is named", async () => {
-  const { stderr } = await place.run(
-    "backtest",
-    ...flags,
-    "--no-check",
-    "--instrument",
-    "FUT:multiplier=20",
-    "--instrument",
-    "AAB:lot=100",
-  );
+  const { stderr } = await place.run("backtest", ...flags, "--no-check", "--instrument", "FUT:multiplier=20");
   expect(stderr).toContain("AAA: share in USD (assumed), weekdays in UTC, tick 0.01, lot 1, fee 0.1%");
   expect(stderr).toContain("multiplier 20, fee 5 a contract");
-  expect(stderr).toContain("Your instrument settings for AAB were not used");
+  const misspelt = await place.run("backtest", ...flags, "--instrument", "AAB:lot=100");
+  expect(misspelt.stderr).toContain("--instrument: the data has no AAB; did you mean AAA?");
 });
 
 test("each mistake in a file of instruments has its line", async () => {

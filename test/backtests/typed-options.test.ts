@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { backtest } from "../../src/backtest/program/backtest.ts";
 import { sweep } from "../../src/backtest/program/sweep.ts";
-import { cli, daysCsv, folderOf } from "../data/files.ts";
+import { cli, daysCsv, folderOf, HEADER, weekday } from "../data/files.ts";
 
 const PRICES = daysCsv([100, 101, 102, 103]);
 const BUYER = `export const bars = { interval: "1d" };
@@ -76,4 +76,17 @@ test("a program's misspelt parameter is refused, for a file and for a function",
     await expect(backtest({ strategy, data, parameters: { sise: 2 } })).rejects.toThrow("did you mean size?");
     await expect(sweep({ strategy, data, vary: { sise: [1, 2] } })).rejects.toThrow("did you mean size?");
   }
+});
+
+test("a session without a zone is refused beside a coin", async () => {
+  const session = Array.from({ length: 10 }, (_, day) =>
+    [10, 11, 12, 13, 14, 15].map((hour) => `${weekday(day)} ${hour}:00,9,9,9,9,900`),
+  );
+  const hours = Array.from({ length: 300 }, (_, hour) => `${Date.UTC(2024, 0, 1, hour)},9,9,9,9,900`);
+  const data = folderOf({
+    "ACME.csv": [HEADER, ...session.flat()].join("\n"),
+    "BTCUSD.csv": [HEADER, ...hours].join("\n"),
+  });
+  await expect(tradedWith({ data })).rejects.toThrow("--instrument ACME:timeZone=America/New_York");
+  expect(await tradedWith({ data, timeZone: "UTC" })).toEqual(["ACME", "BTCUSD"]);
 });

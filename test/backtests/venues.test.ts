@@ -112,7 +112,7 @@ test("a strategy without onBars has one copy for each symbol, and all see the wh
       agent.sell(perp, { qty: 1 });
     },
   }));
-  await run([], { strategy, data: [...pair([100, 110]), ...pair([10, 11], [10, 11], "ETHUSDT")] });
+  await run([], { strategy, parameters: {}, data: [...pair([100, 110]), ...pair([10, 11], [10, 11], "ETHUSDT")] });
   expect(seen.slice(2)).toEqual(["BTCUSDT binance 10011", "ETHUSDT binance 10011"]);
 });
 

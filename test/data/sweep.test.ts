@@ -11,7 +11,7 @@ import { cli, fileOf, hoursCsv } from "./files.ts";
 
 /** It counts in a module variable, which must not survive a run. */
 const AGENT = `let bars = 0;
-export default ({ market, parameters: { day } }) => ({
+export default ({ market, parameters: { day, b } }) => ({
   onBar(agent) {
     if (day === "<throw>") throw new Error("no");
     while (day === "hang");

@@ -51,7 +51,7 @@ test("no service is called until the cost of all runs is confirmed", async () =>
     "asks.ts",
     `import { appendFileSync } from "node:fs";
     export const services = { oracle: async () => (appendFileSync(${JSON.stringify(place.file("calls"))}, "x"), 1) };
-    export default () => ({ onStart: (agent) => void agent.ask("oracle", {}), onAnswer() {}, onBar() {} });`,
+    export default ({ parameters }) => ({ onStart: (agent) => void agent.ask("oracle", parameters.a ?? {}), onAnswer() {}, onBar() {} });`,
   );
   for (const [line, runs] of [
     ["backtest asks.ts --luck 3", 4],

@@ -117,7 +117,7 @@ test.each(["pairs", "rotation", "grid", "ai"])(
     const onSample = await next("new", "strategy", `my-${template}`, "--from", template);
     const download = await next(...onSample, "--no-check", "--from", "2023-06-01");
     const period = ["--from", "2024-01-01", "--to", template === "grid" ? "2024-01-15" : "2024-09-01"];
-    const backtest = await next(...download, "--exchange", "local", ...period);
+    const backtest = await next(...download.toSpliced(download.indexOf("--from"), 2), "--exchange", "local", ...period);
     const { stdout } = await place.run(...backtest, "--no-check");
     expect(stdout).toMatch(/^Made-up prices[^]*Closed trades +[1-9]/);
   },

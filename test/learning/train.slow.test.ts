@@ -93,9 +93,7 @@ test("a model trades only after its training, in every command", async () => {
     ["backtest", "mine.ts", "--no-check"],
   ]) {
     const unseen = await performanceOf(...args, "--from", unseenFrom);
-    expect(await performanceOf(...args)).toMatchObject({
-      totalReturn: (unseen as { totalReturn: number }).totalReturn,
-    });
+    expect(await performanceOf(...args)).toEqual(unseen ?? NaN);
   }
   expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
   const early = await place.run("backtest", "mine.ts", ...DATA, "--from", "2024-01-02", "--no-check");

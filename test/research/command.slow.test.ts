@@ -62,9 +62,10 @@ test("bad input is refused before anything is paid, and a refused key is no resu
     ["--luck", "18", "from 19 to"],
     ["--interval", "1w", "it needs 420 days"],
     ["--interval", "1h", "expected a multiple"],
-    ["--model", "unheard-of", "price of unheard-of is unknown"],
   ])
     expect((await place.run(...args, flag, value)).stderr).toContain(message);
+  const unheardOf = args.with(args.indexOf("--model") + 1, "unheard-of");
+  expect((await place.run(...unheardOf)).stderr).toContain("price of unheard-of is unknown");
   expect([received, existsSync(place.file("bad"))]).toEqual([[], false]);
   expect(await place.run(...args)).toMatchObject({ code: 1, stdout: "" });
 });
