@@ -91,7 +91,8 @@ test("each mistake in a file of instruments has its line", async () => {
 
 test.each([
   [{ fees: 0 }, "fees: unknown option; did you mean fee?"],
-  [{ fee: 5 }, "fee: expected a fraction from 0 to 0.1"],
+  [{ fee: 0.1 }, `fee: 0.1 would be 10%: for 0.1%, write "0.1%" or 0.001; if you do mean 10%, write "10%"`],
+  [{ fee: "50%" }, "fee: expected a fraction from 0 to 0.1"],
   [{ data: days([1, 2]) }, "bars by symbol"],
   [{ data: { A: days([1, 2]) }, runs: "runs" }, "must be files"],
 ])("backtest(%j) is refused", async (wrong, message) => {

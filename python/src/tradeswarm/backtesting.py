@@ -14,6 +14,7 @@ from .advice import with_model_flags
 from .backtest_inputs import StrategySource, strategy_path
 from .command import Duration, run_command
 from .frames import Data, Table, with_files
+from .keywords import check_silent_keywords
 from .look_ahead.variables import Outcome, check_variables
 from .results import (
     BacktestResult,
@@ -67,6 +68,7 @@ def backtest(
     Raises:
         EngineError: the engine has refused the input, or the strategy has failed. It holds the strategy's traceback.
     """
+    check_silent_keywords("backtest", options)
     own = {"data": data, "from": start, "to": end, "runs": Path(runs).absolute()}
     settings = _settings(parameters or {}, options.pop("set", None))
     summary = _run("backtest", strategy, {"weight": weights, **own, **options, "set": settings}, runs)
@@ -94,6 +96,7 @@ def sweep(
         walk_forward: the trading days to choose on and then to trade, such as `(365, 90)`.
         options: also those of the command `sweep`, such as `where="fast<slow"` or `search="random"`.
     """
+    check_silent_keywords("sweep", options)
     if not isinstance(vary, Mapping | None):
         raise TypeError(f'vary: expected values by parameter, such as {{"fast": [5, 10]}}, found {vary!r:.100}')
     fixed = dict(parameters or {})
@@ -143,6 +146,7 @@ def train(
         out: the model's file. By default it gets a new name in `runs/models/`.
         options: any other option of the command `train`, such as `model="ridge"` or `hold_out=0.2`.
     """
+    check_silent_keywords("train", options)
     if out is None:
         out = Path(runs, "models", f"model-{uuid.uuid4().hex[:8]}.{'onnx' if options.get('onnx') else 'json'}")
     own = {"data": data, "from": start, "to": end, "ahead": ahead, "out": out}

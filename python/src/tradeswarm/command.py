@@ -11,11 +11,12 @@ from typing import Any
 
 from .engine import EngineError
 from .kept_engine import borrowed_engine
+from .keywords import unknown_keyword_text
+from .rates import RATE_LIMITS, field_with_unit, with_unit
 from .spelling import with_python_options
 
 Duration = str | timedelta
 
-_RATES = ("fee", "maker-fee", "slippage", "volume-share", "maintenance", "borrow", "cash-rate", "permanent", "hold-out")
 _BY_VENUE = (
     "latency",
     "order-rate",
@@ -31,6 +32,7 @@ _BY_VENUE = (
 )
 _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 _PROGRESS = re.compile(r"  [ \d]{3} %  ")
+_UNKNOWN_OPTION = re.compile(r"error: unknown option '--([\w-]+)")
 _NOTICES = ("warning: ", "note: ")
 _ERROR_LINES_MAX = 200
 
@@ -42,9 +44,9 @@ def run_command(words: Sequence[str], options: Mapping[str, object]) -> Any:
         last_words = _pass_on(engine.lines())
         code, output = engine.code, engine.output
     if code != 0:
+        if unknown := _UNKNOWN_OPTION.match(last_words):
+            raise EngineError(unknown_keyword_text(words[0], unknown[1].replace("-", "_")))
         message = with_python_options(last_words.removeprefix("error: ").strip())
-        if message.startswith("unknown option"):
-            message += '\nA parameter of the strategy goes into parameters, as in parameters={"fast": 10}.'
         raise EngineError(message or f"the engine has ended with code {code}")
     if last_words.startswith("error: "):
         # The run has succeeded, so the strategy has printed this itself.
@@ -94,22 +96,24 @@ def _flags(flag: str, value: object) -> Iterator[str]:
             yield f"--{flag}"
         elif not value and flag in ("check", "cache"):
             yield f"--no-{flag}"
-    elif isinstance(value, float) and flag in _RATES:
-        yield f"--{flag}={_percent(value)}"
+    elif isinstance(value, Mapping) and flag == "instrument":
+        for name, part in value.items():
+            yield f"--{flag}={name}={_text(field_with_unit(part, name.rpartition(':')[2], f'instrument: {name}'))}"
     elif isinstance(value, Mapping) and flag in _BY_VENUE:
         for venue, part in value.items():
-            text = _percent(part) if isinstance(part, float) and flag in _RATES else _text(part)
+            text = _text(_with_unit(flag, part))
             yield f"--{flag}={text}" if venue == "*" else f"--{flag}={venue}={text}"
     elif isinstance(value, Mapping) and flag in ("columns", "funding-columns"):
         yield f"--{flag}={','.join(option_values(value))}"
     else:
-        for text in option_values(value):
+        for text in option_values(_with_unit(flag, value)):
             # The engine suggests the nearest option only for a name that stands alone.
             yield from [f"--{flag}={text}"] if text.startswith("-") else [f"--{flag}", text]
 
 
-def _percent(rate: float) -> str:
-    return f"{Decimal(f'{rate:.12g}').scaleb(2):f}%"
+def _with_unit(flag: str, value: object) -> object:
+    keyword = flag.replace("-", "_")
+    return with_unit(value, keyword) if keyword in RATE_LIMITS else value
 
 
 def _text(value: object) -> str:

@@ -12,6 +12,7 @@ from typing import Any, TypeAlias
 import numpy as np
 import pandas as pd
 
+from .rates import field_with_unit
 from .storage import store, store_together
 from .strategy.pipe import camel
 
@@ -132,6 +133,8 @@ def _frame(option: str, table: Any, place: str) -> pd.DataFrame:
         frame = _with_levels_as_columns(frame)
     if option == "extra_data":
         return _with_period_ends(frame)
+    if option != "funding":
+        frame = _without_blank_rows(frame)
     if isinstance(frame.index, pd.PeriodIndex):
         frame = frame.to_timestamp()
     if isinstance(frame.index, pd.DatetimeIndex):
@@ -141,6 +144,10 @@ def _frame(option: str, table: Any, place: str) -> pd.DataFrame:
 
 def _stacked(frame: pd.DataFrame, place: str) -> pd.DataFrame:
     """Columns by field and symbol, as yfinance has them, become rows with a symbol."""
+    # A column that `reset_index` or the user has added has only one name, and is for all symbols.
+    is_shared = frame.columns.get_level_values(-1) == ""
+    shared = pd.DataFrame(frame.loc[:, is_shared]).set_axis(frame.columns[is_shared].get_level_values(0), axis=1)
+    frame = frame.loc[:, ~is_shared]
     levels = [frame.columns.unique(level) for level in range(frame.columns.nlevels)]
     has_symbols = ["close" not in level.astype(str).str.lower() for level in levels]
     if all(has_symbols):
@@ -149,7 +156,27 @@ def _stacked(frame: pd.DataFrame, place: str) -> pd.DataFrame:
         raise ValueError(f'{place}: expected one level of columns with fields, and one that is named "symbol"')
     at = has_symbols.index(True)
     parts = {symbol: pd.DataFrame(frame.xs(symbol, axis=1, level=at)) for symbol in levels[at]}
-    return pd.concat([part.dropna(how="all").assign(symbol=symbol) for symbol, part in parts.items()])
+    rows = []
+    for symbol, part in parts.items():
+        has_values = part.notna().any(axis=1).to_numpy()
+        whole = pd.concat([shared, part], axis=1).assign(symbol=symbol)
+        # A symbol without any value stays, so that the engine names it.
+        rows.append(whole[has_values] if has_values.any() else whole)
+    return pd.concat(rows)
+
+
+def _without_blank_rows(frame: pd.DataFrame) -> pd.DataFrame:
+    """pandas writes a time without a candle as a row of NaN, and yfinance may give it a volume of 0."""
+    numbers = frame.select_dtypes("number")
+    is_missing = numbers.isna()
+    if not is_missing.to_numpy().any():
+        return frame
+    is_blank = is_missing.any(axis=1) & (is_missing | (numbers == 0)).all(axis=1)
+    has_close = "close" in [str(name).lower() for name in numbers.columns]
+    symbols = next((frame[name] for name in frame.columns if str(name).lower() in _SYMBOL_NAMES), None)
+    # A symbol without any candle stays, so that the engine names it.
+    is_all = is_blank.all() if symbols is None else is_blank.groupby(symbols.to_numpy()).transform("all").to_numpy()
+    return frame[~is_blank.to_numpy() | is_all] if has_close else frame
 
 
 def _with_levels_as_columns(frame: pd.DataFrame) -> pd.DataFrame:
@@ -232,7 +259,17 @@ def _instruments(described: Any) -> bytes:
     if not isinstance(described, Mapping):
         frame = pd.DataFrame(described)
         described = (frame.set_index("symbol") if "symbol" in frame.columns else frame).to_dict("index")
-    return json.dumps({str(symbol): _field(fields) for symbol, fields in described.items()}, indent=2).encode()
+    return json.dumps({str(symbol): _with_units(_field(fields), str(symbol)) for symbol, fields in described.items()}, indent=2).encode()
+
+
+def _with_units(fields: Any, symbol: str) -> Any:
+    """A number for a rate is a fraction here too."""
+    for group in ("fees", "margin"):
+        values = fields.get(group) if isinstance(fields, dict) else None
+        for name in values if isinstance(values, dict) else ():
+            path = f"{group}.{name}"
+            fields[group][name] = field_with_unit(fields[group][name], path, f"instruments: {symbol}: {path}")
+    return fields
 
 
 def _field(value: Any) -> Any:

@@ -46,11 +46,15 @@ def with_python_names(text: str) -> str:
     return with_python_options(text)
 
 
+def keyword_of(option: str) -> str:
+    return _RENAMED.get(option, option.removeprefix("no-").replace("-", "_"))
+
+
 def _respelt(match: "re.Match[str]") -> str:
     option = match["name"]
     if option is None:
         return match[0]
-    keyword = _RENAMED.get(option, option.removeprefix("no-").replace("-", "_"))
+    keyword = keyword_of(option)
     values = (match["value"] or "").split(f" --{option} ")
     next_words = f" {match['value']}" if match["value"] else ""
     if option.startswith("no-") or option in _SWITCHES:

@@ -63,9 +63,10 @@ export function zoneOfOffsets(offsets: readonly WrittenOffset[], preferred: stri
   // These names have the opposite sign.
   const fixed =
     Number.isInteger(hours) && Math.abs(hours) <= 12 ? [`Etc/GMT${hours > 0 ? "-" : "+"}${Math.abs(hours)}`] : [];
-  return [preferred ?? "UTC", ...ZONES, ...fixed].find((zone) =>
-    offsets.every(({ timeMs, offsetMs }) => calendarOf(zone).offsetMs(timeMs) === offsetMs),
-  );
+  const fits = (zone: string): boolean =>
+    offsets.every(({ timeMs, offsetMs }) => calendarOf(zone).offsetMs(timeMs) === offsetMs);
+  // To try all zones takes a tenth of a second.
+  return [preferred ?? "UTC", ...ZONES, ...fixed].find(fits) ?? Intl.supportedValuesOf("timeZone").find(fits);
 }
 
 /** The zone in which all of these instants begin a day, by default a weekday: Parquet files and Unix times keep no offsets. */

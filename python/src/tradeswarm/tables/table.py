@@ -1,8 +1,11 @@
 """A table's class with its parameters, and the calls of its function."""
 
+import re
 import traceback
 from collections.abc import Mapping
 from typing import Any
+
+import pandas as pd
 
 from ..strategy.loading import check_parameters
 from ..strategy.pipe import fields
@@ -15,6 +18,8 @@ from .weights import Weights, weights_of
 from .words import words_of
 
 _HISTORY_BARS = 500
+_ACTIONS = ("dividends", "dividend", "stock splits", "splits", "split")
+_TIMES = ("date", "datetime", "time", "timestamp")
 
 
 class Table:
@@ -67,8 +72,13 @@ class Table:
             returned = getattr(strategy, method)(cut.own_frame())
         except KeyError as error:
             if error.args and isinstance(error.args[0], str) and _is_about_column(error):
-                advice = "if it is a column of your own data, give its file with --extra-data"
-                error.args = (f"there is no column {error.args[0]}: {advice}",)
+                error.args = (_no_column_text(error.args[0], cut.frame),)
+            raise
+        except AttributeError as error:
+            if isinstance(error.obj, pd.DataFrame) and _meant_column(str(error.name), cut.frame) is not None:
+                raise AttributeError(_no_column_text(str(error.name), cut.frame)).with_traceback(
+                    error.__traceback__
+                ) from None
             raise
         finally:
             del vars(strategy)["_shared_columns"]
@@ -76,6 +86,23 @@ class Table:
             if value != terms[name]:
                 raise TypeError(f"{method} has set self.{name}, which counts only in the class or in __init__")
         return returned
+
+
+def _no_column_text(name: str, frame: pd.DataFrame) -> str:
+    if (meant := _meant_column(name, frame)) is not None:
+        return f"there is no column {name}: the candles call it {meant}"
+    if name.lower() in _ACTIONS:
+        return f"there is no column {name}: the engine applies splits and dividends, and the prices allow for them"
+    if name.lower() in _TIMES:
+        return f"there is no column {name}: the times are candles.index"
+    return f"there is no column {name}: if it is a column of your own data, give its file with --extra-data"
+
+
+def _meant_column(name: str, frame: pd.DataFrame) -> str | None:
+    """The engine spells the prices in lower case, and adjusts them itself."""
+    by_key = {str(each).lower(): str(each) for each in frame.columns.unique(0)}
+    meant = by_key.get(name.lower()) or by_key.get(re.sub("^adj[ _]?", "", name.lower()))
+    return None if meant == name else meant
 
 
 def _is_about_column(error: KeyError) -> bool:
