@@ -62,7 +62,7 @@ test("a loss stops the test after eight histories, unless all are asked for", as
     ...PLAIN,
     strategy: FAMILIES.trend.strategy,
     data: { A: marketOf({ seed: 1, count: 400 }) },
-    fee: "2%",
+    fee: "2%" as const,
   };
   const tableOf = ({ luck }: { luck?: Luck | undefined }): string => JSON.stringify(luck && luckTables(luck));
   for (const start of [

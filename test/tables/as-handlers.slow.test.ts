@@ -1,4 +1,5 @@
 // A table in Python must trade as a strategy with handlers does that makes the same calls.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import type { AgentFactory } from "../../src/agents/port.ts";
@@ -8,6 +9,7 @@ import { Stretch } from "../../src/backtest/engine/stretch.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import type { Bars } from "../../src/data/bar-types.ts";
+import { dayStartMs } from "../../src/data/time/time-zones.ts";
 import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
 import { keepTables } from "../../src/runs/python/kept-tables.ts";
 import { pythonAgent } from "../../src/runs/python/python-agent.ts";
@@ -141,4 +143,33 @@ test("a row of weights waits for the bars that opened before it, and are still o
   ]);
   const { record } = outcomeOf({ agent, bars: long, others: [short] });
   expect(record.fills.map(({ timeMs }) => timeMs / HOUR_MS)).toEqual([4]);
+});
+
+test("windows have the rows of the whole table, and each once, where one market's day ends before another's", () => {
+  const zones = { EAST: "Asia/Tokyo", WEST: "America/New_York" };
+  const [bars, ...others] = Object.entries(zones).map(([symbol, timeZone], at): Bars => {
+    // Each market has a holiday of its own, and the clocks change in the west.
+    const days = [4, 5, 6, 7, 8, 11, 12, 13, 14, 15].filter((day) => day !== [7, 12][at]);
+    const plain = barsOf(
+      days.map((day) => [day, day, day, day, 1e6]),
+      DAY_MS,
+    );
+    const openMs = Float64Array.from(days, (day) => dayStartMs(`2024-03-${String(day).padStart(2, "0")}`, timeZone));
+    const [chunk] = plain.chunks();
+    const span = { firstMs: openMs[0], lastMs: openMs[days.length - 1] };
+    return { ...plain, symbol, timeZone, ...span, chunks: () => [{ ...chunk, openMs }] };
+  });
+  const text = `from tradeswarm import TableStrategy
+class S(TableStrategy):
+    def weights(self, c):
+        rows = [f"{day:%d}: {east:.0f} {west:.0f}" for day, east, west in c.close.itertuples()]
+        open(${JSON.stringify(place.file("rows.txt"))}, "a").write(",".join(rows) + "\\n")
+        return c.close * 0`;
+  const agent = pythonAgent(place.file(place.write("zones.py", text))).create;
+  outcomeOf({ agent, bars, others });
+  outcomeOf({ agent, bars, others, hasTableWindows: true });
+  const [whole, ...windows] = readFileSync(place.file("rows.txt"), "utf8").trim().split("\n");
+  const rows = whole.split(",");
+  expect(rows.slice(2, 8)).toEqual(["06: 6 6", "07: 6 7", "08: 8 8", "11: 11 11", "12: 12 11", "13: 13 13"]);
+  expect(windows).toEqual(rows.map((_, at) => rows.slice(0, at + 1).join(",")));
 });

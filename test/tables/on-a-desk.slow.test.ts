@@ -161,3 +161,25 @@ test("a missed exit outlasts an entry that is still on its way at the next decis
   vi.spyOn(rig.accounts[0], "serve").mockReturnValueOnce(undefined);
   expect(away(rig, 1, 3).runTo().trades.flat()).toEqual(["4: buy 5", "5: sell 5"]);
 });
+
+/** B has traded until 08:59, and opens again at 09:01 on the next day of its own, which is 15 bars after the start. */
+const B_OPENS_LATE = { ...CONTRACT, instruments: 'B: { dayEnds: "08:59", opens: "09:01" }' };
+const LONG_CLOSES = Array.from({ length: 45 }, () => 100);
+const LONG: Prices = { closes: { A: LONG_CLOSES, B: LONG_CLOSES }, past: 25 };
+
+test.for([false, true])("a closed market trades its weight at its opening, also after a restart: %s", (restarts) => {
+  const path = table("weights", 'return pd.DataFrame({"A": 0.01001, "B": 0.02001}, candles.index)[step == 2]');
+  const { rig } = pythonDesk(path, LONG, B_OPENS_LATE);
+  if (restarts) away(rig, 4, 7);
+  expect(rig.runTo().trades).toEqual([["2: buy 10"], ["15: buy 20"]]);
+  expect(rig.standby().agents.onBars.memory.of("mine-1")?.state?.json).toBe("{}");
+});
+
+test("a purchase waits for the sale in a closed market that is to pay for it", () => {
+  const rows = 'pd.DataFrame({"A": 0.9 * (step == 17), "B": 0.9 * (step == 1)})[step.isin([1, 17])]';
+  const closes = Array.from({ length: 60 }, () => 100);
+  const pause = { ...CONTRACT, instruments: 'B: { dayEnds: "09:01", opens: "09:02" }' };
+  const path = table("weights", `return ${rows}`);
+  const { rig } = pythonDesk(path, { closes: { A: closes, B: closes }, past: 25 }, pause);
+  expect(rig.runTo().trades).toEqual([[expect.stringMatching(/^30: buy (899|900)$/)], ["1: buy 900", "30: sell 900"]]);
+});

@@ -259,7 +259,9 @@ def _instruments(described: Any) -> bytes:
     if not isinstance(described, Mapping):
         frame = pd.DataFrame(described)
         described = (frame.set_index("symbol") if "symbol" in frame.columns else frame).to_dict("index")
-    return json.dumps({str(symbol): _with_units(_field(fields), str(symbol)) for symbol, fields in described.items()}, indent=2).encode()
+    return json.dumps(
+        {str(symbol): _with_units(_field(fields), str(symbol)) for symbol, fields in described.items()}, indent=2
+    ).encode()
 
 
 def _with_units(fields: Any, symbol: str) -> Any:

@@ -38,6 +38,8 @@ export interface ColumnRequest {
   readonly mayHoldText?: boolean;
   /** Set for a column that a table does not name, or gets with its gaps. Its age then denies nothing. */
   readonly isSpare?: boolean;
+  /** Set by a table for a column of text beside the candles. Its values are then the texts' codes. */
+  readonly isCoded?: boolean;
 }
 
 /** @throws {TypeError} if no source has the column; the message names the nearest one */

@@ -20,6 +20,7 @@ import type { Bars, BarSource } from "../../data/bar-types.ts";
 import { isSpareColumn, isVendorColumn } from "../../data/own/further-table.ts";
 import { furtherNames } from "../../data/own/further-values.ts";
 import {
+  codedColumn,
   columnNames,
   extraNames,
   extraTables,
@@ -27,6 +28,8 @@ import {
   marketColumn,
   numericNames,
 } from "../../data/own/market-columns.ts";
+import type { WantedColumns } from "../../agents/strategy/tables/frame-columns.ts";
+import { givenColumnsOf } from "./given-columns.ts";
 import { ownFinding } from "./extra-data.ts";
 import { withBareSymbol } from "../venues/venue-names.ts";
 import { holdsText } from "../../data/own/table-texts.ts";
@@ -86,13 +89,13 @@ export class BacktestColumns {
     return this.read.filter((name) => extra.includes(name) || !isVendorColumn(name));
   }
 
-  /** The columns that stand beside the candles, and whose values count from their own candles' closes. */
-  get besideCandles(): string[] {
-    if (this.#recorded !== undefined) return [];
-    const tables = this.#sources.flatMap((source) => [...(source.further?.values() ?? [])]);
-    const dated = tables.flatMap(({ names, knownAt }) => (knownAt === undefined ? [] : names));
-    const others = new Set([...extraNames(this.#sources), ...dated]);
-    return this.#names.filter((name) => !others.has(name));
+  /** What a table gets: the columns of numbers, and any other beside the candles that it names. @throws {UserError} */
+  ofTable(words: readonly string[], port: Pick<StrategyPort, "notice">): WantedColumns {
+    const numeric = this.numericNames(words, port);
+    if (this.#recorded !== undefined) return { words, ownColumns: numeric };
+    const given = [...givenColumnsOf(this.#sources)].filter(([name]) => numeric.includes(name) || words.includes(name));
+    const givenColumns = new Map(given);
+    return { words, ownColumns: [...new Set([...numeric, ...givenColumns.keys()])], givenColumns };
   }
 
   /** Whether the name stands for a plot of a swarm's member. A file's column of that name comes first. */
@@ -175,6 +178,7 @@ export class BacktestColumns {
   #valuesOf(request: ColumnRequest): AsOfColumn {
     const { name, market } = request;
     const source = this.#bySymbol.get(this.#nameOf(market));
+    if (source !== undefined && request.isCoded === true) return codedColumn(source, name);
     if (source !== undefined && this.#names.includes(name)) return marketColumn(withBareSymbol(source), name);
     if (this.isOfMember(name) && this.#plottedColumn !== undefined) return this.#plottedColumn(request);
     const ofSwarm = this.isOfMember(name) ? `. If another strategy plots it, give that one's file too` : "";

@@ -49,9 +49,10 @@ export function furtherValues(
   further: FurtherTables,
   blocks: Iterable<Block>,
   nameIn: (table: FurtherTable) => string | undefined,
+  field: "values" | "codes" = "values",
 ): number[] {
   const columns = new Map(
-    Array.from(further, ([index, table]) => [index, table.loaded.get(nameIn(table) ?? "")?.values]),
+    Array.from(further, ([index, table]) => [index, table.loaded.get(nameIn(table) ?? "")?.[field]]),
   );
   const values: number[] = [];
   for (const block of blocks)

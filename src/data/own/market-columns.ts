@@ -58,6 +58,13 @@ export function marketColumn(source: BarSource, name: string): AsOfColumn {
   return column;
 }
 
+/** The codes of a column of text beside a market's candles. */
+export function codedColumn(source: BarSource, name: string): AsOfColumn {
+  const column = new AsOfColumn();
+  for (const holder of ofCandles(source, name, "codes")) column.add(holder);
+  return column;
+}
+
 /** Changes with every value of every column, and with the time from which it counts. */
 export function columnsHash(sources: readonly BarSource[]): string {
   const hash = createHash("sha256");
@@ -130,7 +137,7 @@ function ofTable(table: OwnTable, name: string, { symbol, formerly = [] }: BarSo
   return [{ place: table.place, ...times, values: picked(column.values), fault: column.fault }];
 }
 
-function ofCandles({ facts, spool, further }: BarSource, name: string): Holder[] {
+function ofCandles({ facts, spool, further }: BarSource, name: string, field?: "codes"): Holder[] {
   const first = [...(further?.values() ?? [])].find(({ names }) => names.includes(name));
   if (further === undefined || first === undefined) return [];
   loadFurther(further.values(), [name]);
@@ -140,6 +147,6 @@ function ofCandles({ facts, spool, further }: BarSource, name: string): Holder[]
     const closeMs = Math.min(timeMs[row] + facts.intervalMs, timeMs.at(row + 1) ?? Infinity);
     return statedMs > closeMs ? statedMs : closeMs;
   });
-  const values = furtherValues(further, blocksOf(spool), () => name);
+  const values = furtherValues(further, blocksOf(spool), () => name, field);
   return [{ place: first.head.place, timeMs, knownMs, values, fault: furtherFault(further, name) }];
 }

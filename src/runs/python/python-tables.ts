@@ -119,9 +119,9 @@ export class PythonTables implements TableSource {
 }
 
 function descriptionOf(candles: Candles): object {
-  const { symbol, market, timeZone, hasDates, isDelisted, rowMs, columns, adjustments } = candles;
+  const { symbol, market, timeZone, hasDates, isDelisted, rowMs, columns, forms, adjustments } = candles;
   const { base, quote } = market.instrument;
-  const ofRows = { count: rowMs.length, columns: [...columns.keys()], adjustments };
+  const ofRows = { count: rowMs.length, columns: [...columns.keys()], forms: [...forms], adjustments };
   return { symbol, base, quote, timeZone, hasDates, isDelisted, ...ofRows };
 }
 

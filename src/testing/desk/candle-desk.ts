@@ -29,6 +29,8 @@ export interface CandleDeskOptions {
   /** More fields of the agent's group and of the desk, in YAML. */
   readonly group?: string;
   readonly desk?: string;
+  /** The scenario's descriptions of its instruments, in YAML. */
+  readonly instruments?: string;
   /** What tells several groups of the same file apart, such as `name: one`. */
   readonly agents?: readonly string[] | undefined;
   /** The process dies with exactly this many entries on its disk, and starts again at once. */
@@ -62,16 +64,18 @@ export class CandleDesk {
   #wasEnded = false;
 
   constructor(agent: AgentFactory, prices: Prices, options: CandleDeskOptions = {}) {
-    const { kind = "spot", feeRate = 0, group = "", desk = "" } = options;
+    const { kind = "spot", feeRate = 0, group = "", desk = "", instruments } = options;
     this.agent = agent;
     this.#prices = prices;
     this.#options = options;
     const groups = (options.agents ?? ["name: mine"]).map(
       (name) => `{ ${name}, file: agent, desk: alpha, barInterval: 4s, ${group} }`,
     );
+    // Binance's own markets have no hours. Nothing is sent to this address.
+    const address = instruments === undefined ? "" : ', address: "http://127.0.0.1:1"';
     this.#scenario = parseScenario(
-      `${marketText(prices, "exchange: binance")}desks: [{ name: alpha, ${desk} }]
-agents: [${groups.join(", ")}]`,
+      `${marketText(prices, `exchange: binance${address}`)}desks: [{ name: alpha, ${desk} }]
+agents: [${groups.join(", ")}]${instruments === undefined ? "" : `\ninstruments: { ${instruments} }`}`,
       "bars.yaml",
     );
     this.desk = this.#prepare();

@@ -45,6 +45,10 @@ class MarketRows:
     """Whether the times are trading days, each written as its midnight in UTC. If not, they are the bars' openings."""
     is_delisted: bool = False
     """Whether it has no prices after its last bar. If not, it is only closed then."""
+    flags: Sequence[str] = ()
+    """The columns that were given as true and false."""
+    texts: Mapping[str, Mapping[float, str]] = field(default_factory=dict)
+    """For each column that was given as text: the text that each of its numbers stands for."""
 
     @property
     def row_ms(self) -> Numbers:
@@ -62,6 +66,14 @@ class MarketRows:
             earlier[_PRICE_COLUMNS] = earlier[_PRICE_COLUMNS] * factor + shift
             earlier[_VOLUME_COLUMN] *= split
         return columns
+
+    def as_given(self, name: str, values: Numbers) -> NDArray[Any] | None:
+        """Some values of a column in the type that it was given in. None if that is numbers."""
+        if name in self.texts:
+            return pd.Series(values).map(self.texts[name]).to_numpy(object)
+        # A flag with gaps stays 1, 0 and NaN.
+        is_flag = name in self.flags and not np.isnan(self.numbers[1 + self.names.index(name)]).any()
+        return values == 1 if is_flag else None
 
     def as_traded(self, prices: Numbers, first_row: int, until_ms: float) -> Numbers:
         """Undo `adjusted` for prices of the rows from `first_row` on."""
@@ -133,6 +145,11 @@ class Candles:
             values = first.adjusted(first_row, end_row, until_ms)
             columns = list(first.names)
         frame = pd.DataFrame(values.T, self.index[first_row:end_row], columns, copy=False)
+        for name in (*first.flags, *first.texts):
+            for at, market in enumerate(self.markets):
+                place = first.names.index(name) * len(self.markets) + at
+                if (given := market.as_given(name, values[place])) is not None:
+                    frame.isetitem(place, given)
         if not self.is_wide:
             frame.attrs.update(first.attrs.items())
         return Cut(frame, first_row, until_ms, SharedColumns(frame))

@@ -148,6 +148,7 @@ class TableServer:
 
 
 def _rows_of(market: Any, names: list[str], numbers: Numbers) -> MarketRows:
+    forms = market.get("forms", [])
     return MarketRows(
         attrs={name: market[name] for name in ("symbol", "base", "quote")},
         names=names,
@@ -156,6 +157,8 @@ def _rows_of(market: Any, names: list[str], numbers: Numbers) -> MarketRows:
         time_zone=market["timeZone"],
         has_dates=market["hasDates"],
         is_delisted=market["isDelisted"],
+        flags=[name for name, form in forms if form["kind"] == "flags"],
+        texts={name: dict(form["textsByCode"]) for name, form in forms if form["kind"] == "texts"},
     )
 
 

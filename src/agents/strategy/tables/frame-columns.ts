@@ -4,6 +4,7 @@ import type { Market } from "../../market.ts";
 import type { StrategyPort } from "../strategy-port.ts";
 import type { Universe } from "../universe.ts";
 import { haveDatesApart, rowTimesOf } from "./row-times.ts";
+import type { ColumnForm } from "./table-rows.ts";
 
 export const PRICE_COLUMNS = ["open", "high", "low", "close", "volume"] as const;
 const FUNDING_COLUMNS = { funding_rate: "fundingRate", funding_paid: "fundingPaid" } as const;
@@ -15,10 +16,10 @@ export type FurtherColumn = readonly [name: string, read: (bar: Bar) => number];
 export interface WantedColumns {
   /** See `MadeTable`. */
   readonly words: readonly string[];
-  /** The columns of the user's own data that hold numbers. */
+  /** The columns of the user's own data. */
   readonly ownColumns: readonly string[];
   /** Those of them that stand beside the candles. Their empty cells stay empty. */
-  readonly givenColumns?: readonly string[];
+  readonly givenColumns?: ReadonlyMap<string, ColumnForm>;
 }
 
 export interface ColumnSource {
@@ -38,7 +39,7 @@ export function namesFunding(words: readonly string[]): boolean {
 
 export function furtherColumnsOf(source: ColumnSource, wanted: WantedColumns): FurtherColumn[] {
   const { port, market, ownTimeOf = (timeMs) => timeMs } = source;
-  const { words, ownColumns, givenColumns = [] } = wanted;
+  const { words, ownColumns, givenColumns } = wanted;
   const columns = new Map<string, FurtherColumn[1]>();
   for (const [name, field] of Object.entries(FUNDING_COLUMNS))
     if (words.includes(name)) columns.set(name, (bar) => bar[field] ?? NaN);
@@ -48,9 +49,11 @@ export function furtherColumnsOf(source: ColumnSource, wanted: WantedColumns): F
   const named = ownColumns.filter((name) => words.includes(nameInFrame(name)));
   const latestMsOf = latestNewsOf(source);
   for (const name of ownColumns) {
-    const isGiven = givenColumns.includes(name);
+    const form = givenColumns?.get(name);
+    const isGiven = form !== undefined;
     const isSpare = isGiven || (named.length > 0 && !named.includes(name));
-    const column = port.openColumn?.({ name, market, staleAfterMs: undefined, isSpare });
+    const coding = form?.kind === "texts" && { isCoded: true };
+    const column = port.openColumn?.({ name, market, staleAfterMs: undefined, isSpare, ...coding });
     columns.set(nameInFrame(name), ({ openMs, closeMs }) => {
       if (!isGiven) return column?.at(Math.min(ownTimeOf(closeMs), latestMsOf(closeMs)))?.value ?? NaN;
       const known = column?.at(ownTimeOf(closeMs));

@@ -9,6 +9,11 @@ export interface RowClock {
   readonly hasDates: boolean;
 }
 
+/** What the numbers of a column beside the candles stand for. A text travels as its code. */
+export type ColumnForm =
+  | { readonly kind: "numbers" | "flags" }
+  | { readonly kind: "texts"; readonly textsByCode: readonly (readonly [code: number, text: string])[] };
+
 /** All closed bars of a market up to the end of a backtest's period. */
 export interface Candles extends RowClock {
   readonly market: Market;
@@ -22,6 +27,8 @@ export interface Candles extends RowClock {
   readonly isDelisted: boolean;
   /** Four prices and the volume, as they were at each close, and then the other columns. */
   readonly columns: ReadonlyMap<string, Float64Array>;
+  /** Of the columns that stand beside the candles in their files. */
+  readonly forms: ReadonlyMap<string, ColumnForm>;
   /** Each restates the rows before its own. */
   readonly adjustments: readonly (Adjustment & { readonly row: number })[];
 }
