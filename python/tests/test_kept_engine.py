@@ -105,7 +105,7 @@ def test_failures_rules_and_checks_leave_nothing_behind(capsys: pytest.CaptureFi
     talker = in_cell(BUYS.format("print('buying') or 1"))
     first = backtest(talker, CANDLES, timeout="10m")
     engine = engine_pids()
-    with pytest.raises(EngineError, match="Did you mean"):
+    with pytest.raises(EngineError, match="did you mean"):
         backtest(talker, CANDLES, cahs=1)
     with pytest.raises(EngineError, match="no-such"):
         backtest(talker, "no-such.csv")

@@ -47,7 +47,7 @@ def test_a_column_counts_from_its_close_and_is_not_checked(capfd: pytest.Capture
 
 
 def test_a_function_for_columns_is_an_unknown_option() -> None:
-    with pytest.raises(EngineError, match=r"^unknown option .series"):
+    with pytest.raises(EngineError, match="has no keyword series"):
         backtest(FOLLOW, HOURS, series=causal, **QUICK)
 
 

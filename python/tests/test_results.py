@@ -69,7 +69,7 @@ def test_a_cell_shows_the_result_and_nothing_else(
 ) -> None:
     monkeypatch.setenv("FORCE_COLOR", "1")
     result = backtest(TREND, DAYS, **QUICK)
-    with pytest.raises(EngineError, match="Did you mean slippage="):
+    with pytest.raises(EngineError, match="did you mean slippage="):
         backtest(TREND, DAYS, slipage="1bp")
     assert capfd.readouterr() == ("", "")
     assert result.overview is not None
