@@ -109,3 +109,12 @@ def test_a_class_of_a_cell_has_models_which_outlast_their_files() -> None:
     assert result.fills["fee"][0] == pytest.approx(0.007 * result.fills["price"][0], abs=0.01)
     Path("up.json").unlink()
     subprocess.run([sys.executable, "-m", "tradeswarm", "replay", result.run], check=True)
+
+
+def test_a_class_that_may_pay_is_not_run_again_under_the_default_limits() -> None:
+    body = "\n def on_bar(self, bar):\n  if bar.close < 0:\n   import openai"
+    body += "\n  self.target({'DATA': 0.9 * (bar.close != 84)})"
+    closes = pd.Series([100.0, 100, 100, 60, 60, 84, 84, 84, 70, 70, 100], pd.date_range("2024-01-01", periods=11))
+    result = backtest(in_cell(body), closes, confirm_cost=True, check=False, timeout="10m")
+    assert result.with_default_limits is None
+    assert "would call openai again" in " ".join(result.findings["sentence"])
