@@ -85,7 +85,9 @@ test("a member without weight advises another, and its cost is in the swarm's pr
   const command = ["backtest", "analyst.ts", "reader.ts", "--weight", "analyst=0", ...DATA, ...flags, "--no-check"];
   const returnOf = ({ performance }: Record<string, unknown>) => (performance as { totalReturn: number }).totalReturn;
   const paid = await place.json(...command);
-  const free = await place.json(...command, "--model-option", 'usdPerMillionTokens={"input":0,"output":0}');
+  const free = await place.json(
+    ...command.map((word) => word.replace(/(?<=usdPerMillionTokens=).*/, '{"input":0,"output":0}')),
+  );
   expect(paid["orders"]).toBeGreaterThan(30);
   expect((paid["costs"] as { model: number }).model).toBeCloseTo(0.048, 6);
   expect(10_000 * (returnOf(free) - returnOf(paid))).toBeCloseTo(0.048, 6);

@@ -32,6 +32,7 @@ test.each<[string, string, string, OwnFileOptions?]>([
   ["a lunch break", inMarch("09:00 10:00 11:00 12:30 13:30 14:30"), "2024-03-04 15:30"],
   ["a day under its opening", inMarch("09:30 | 09:30 | 09:30"), "2024-03-07 09:30"],
   ["events", inMarch("10:17 13:42 | 09:05 | 16:00"), "2024-03-06 16:00"],
+  ["events a minute apart", inMarch("10:17 10:18 13:42 | 16:00"), "2024-03-05 16:00"],
   ["the times of writing", inMarch("10:00:03 11:00:03 12:00:03 13:00:03"), "2024-03-04 13:00:03"],
   ["the last minutes of hours", inMarch("10:59 11:59 12:59 13:59"), "2024-03-04 13:59"],
   ["weekly releases", "2024-03-07T13:30 2024-03-14T13:30 2024-03-21T13:30 2024-03-28T13:30", "2024-03-28 13:30"],

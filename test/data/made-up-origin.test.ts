@@ -20,7 +20,17 @@ function place(files: Record<string, string> = {}) {
   const folder = folderOf(files);
   const at = (name: string): string => join(folder, name);
   const download = (out: string, ...flags: string[]) =>
-    cli("data", "download", "BTCUSDT", ...LOCAL, "--cache", at("cache"), "--out", at(out), ...flags);
+    cli(
+      "data",
+      "download",
+      "BTCUSDT",
+      ...LOCAL.slice(0, flags.includes("--to") ? -2 : undefined),
+      "--cache",
+      at("cache"),
+      "--out",
+      at(out),
+      ...flags,
+    );
   const madeUpOf = async (...flags: string[]): Promise<unknown> =>
     (await json("backtest", TREND, "--no-check", "--runs", at("runs"), ...flags))["madeUp"];
   return { at, download, madeUpOf };

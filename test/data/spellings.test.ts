@@ -22,12 +22,12 @@ function twoCoins(mark: string): string {
 /** Puts half into BTC if ETH costs 10. It declares its markets with one mark, and calls with another. */
 function follower(declared: string, called: string): string {
   const code = `export const bars = { interval: "1h", symbols: ["BTC${declared}USDT"], watch: ["ETH${declared}USDT"] };
-    export default ({ indicators }) => {
+    export default ({ indicators, parameters: { parts = 40 } }) => {
       const price = indicators.price({ market: "ETH${called}USDT" });
       return {
         onBars(agent) {
           const { close } = agent.history("ETH${called}USDT", 1)[0];
-          if (agent.holding("BTC${called}USDT").qty === 0) agent.target({ "BTC${called}USDT": (close + price) / 40 });
+          if (agent.holding("BTC${called}USDT").qty === 0) agent.target({ "BTC${called}USDT": (close + price) / parts });
         },
       };
     };`;
@@ -55,7 +55,12 @@ test.each(["", "_"].flatMap((file) => MARKS.map((declared, at) => [file, declare
 );
 
 test("a sweep's workers take other spellings too", async () => {
-  const found = await sweep({ strategy: follower("/", ""), data: twoCoins("_"), vary: { a: [1, 2] }, runs: scratch() });
+  const found = await sweep({
+    strategy: follower("/", ""),
+    data: twoCoins("_"),
+    vary: { parts: [40, 50] },
+    runs: scratch(),
+  });
   expect(found.variants).toHaveLength(2);
 });
 

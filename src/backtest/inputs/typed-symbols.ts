@@ -3,9 +3,7 @@ import { splitMarketName } from "../../agents/market-name.ts";
 import { UserError } from "../../core/errors.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
-import type { DataSources } from "./backtest-data.ts";
 
-type Reading = DataSources["reading"];
 type Choice = Pick<BarOptions, "symbol" | "symbols">;
 
 /** One symbol may also name a file's rows, while several only choose among the data's. */
@@ -15,7 +13,7 @@ export function symbolChoice(typed: string | readonly string[] = []): Choice {
 }
 
 /** Adds the markets that a strategy only watches. @throws {UserError} for a typed symbol that it would not trade */
-export function withTypedSymbols(
+export function withTypedSymbols<Reading extends Choice & { readonly roles?: readonly unknown[] }>(
   reading: Reading,
   { traded, watched }: Readonly<Record<"traded" | "watched", readonly string[]>>,
 ): Reading {

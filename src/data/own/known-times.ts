@@ -118,8 +118,8 @@ export class KnownTimes {
   /** Defers some rows to the ends of their own periods, if they have any. @returns whether that has moved one */
   #deferPart(knownMs: Float64Array, rows: readonly number[]): boolean {
     if (!this.#mayHaveGrid || rows.length === knownMs.length) return false;
+    if (rows.length >= FULL_SHARE * this.#labels.startMs.length) return false;
     const labels = labelsOf(this.#times, rows);
-    if (labels.startMs.length === this.#labels.startMs.length) return false;
     const grid = this.#unlessDays(gridOfPart(labels));
     const hasMoved = grid !== undefined && this.#defer(knownMs, rows, labels, grid);
     this.#hasSlowerSeries ||= hasMoved;

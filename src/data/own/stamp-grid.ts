@@ -112,7 +112,8 @@ function sparseGridOf({ startMs, wallMs }: Labels): Grid | undefined {
   if (stepMs < 1_000 || !isRound(startMs[0], stepMs)) return undefined;
   const neighbours = shareOf(stepsMs, (ms) => ms === stepMs);
   // The times of events are whole minutes or seconds too.
-  if (stepMs < ROUND_MS) return neighbours >= NEIGHBOURS_SHARE ? { stepMs } : undefined;
+  const isFrequent = neighbours >= Math.min(1, Math.max(NEIGHBOURS_SHARE, REPEATS_MIN / stepsMs.length));
+  if (stepMs < ROUND_MS) return isFrequent ? { stepMs } : undefined;
   return neighbours > 0 || clocks.size > 3 || stepMs > HOUR_MS ? { stepMs } : undefined;
 }
 

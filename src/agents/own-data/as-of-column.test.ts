@@ -2,33 +2,32 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
-import type { Market } from "../market.ts";
 import type { KnownValue } from "../strategy/own-column.ts";
-import type { AsOfColumn } from "./as-of-column.ts";
-import { OwnData, type OwnRow } from "./own-data.ts";
+import { AsOfColumn } from "./as-of-column.ts";
 
 const MONDAY_MS = Date.UTC(2024, 0, 1);
 
-function open(data: OwnData, name = "mood", symbol = "BTCUSDT"): AsOfColumn {
-  return data.open({ name, market: { symbol } as Market, staleAfterMs: undefined });
+type Row = Readonly<Record<"timeMs" | "knownMs" | "value", number>>;
+
+function withRows(rows: readonly Row[], column = new AsOfColumn()): AsOfColumn {
+  const [timeMs, knownMs, values] = (["timeMs", "knownMs", "value"] as const).map((key) => rows.map((row) => row[key]));
+  column.add({ timeMs, knownMs, values });
+  return column;
 }
 
-function searched(rows: readonly OwnRow[], closeMs: number): KnownValue | undefined {
-  const known = rows.filter(
-    ({ knownMs, symbol, values }) => knownMs <= closeMs && symbol !== "ETH" && values["mood"] >= 0,
-  );
+function searched(rows: readonly Row[], closeMs: number): KnownValue | undefined {
+  const known = rows.filter(({ knownMs, value }) => knownMs <= closeMs && value >= 0);
   const newestMs = Math.max(...known.map(({ timeMs }) => timeMs));
   const versions = known.filter(({ timeMs }) => timeMs === newestMs).sort((a, b) => a.knownMs - b.knownMs);
   const last = versions.at(-1);
-  return last && { value: last.values["mood"], sinceMs: versions[0].knownMs };
+  return last && { value: last.value, sinceMs: versions[0].knownMs };
 }
 
 test("a column answers as a search of all rows does, in whatever order rows and closes come", () => {
   const row = fc.record({
     timeMs: fc.nat(6),
     knownMs: fc.nat(12),
-    symbol: fc.constantFrom(undefined, "btc/usdt", "ETH"),
-    values: fc.record({ mood: fc.oneof(fc.nat(99), fc.nat(99), fc.constant(NaN)) }),
+    value: fc.oneof(fc.nat(99), fc.nat(99), fc.constant(NaN)),
   });
   const rows = fc.uniqueArray(row, {
     selector: ({ timeMs, knownMs }) => `${timeMs} ${knownMs}`,
@@ -37,25 +36,14 @@ test("a column answers as a search of all rows does, in whatever order rows and 
   });
   fc.assert(
     fc.property(rows, fc.integer({ min: 1, max: 9 }), fc.array(fc.nat(13), { minLength: 3 }), (all, batch, closes) => {
-      const data = new OwnData();
+      const column = new AsOfColumn();
       for (let at = 0; at < all.length; at += batch) {
-        data.append("a.csv", all.slice(at, at + batch));
-        for (const closeMs of closes)
-          expect(open(data).at(closeMs)).toEqual(searched(all.slice(0, at + batch), closeMs));
+        withRows(all.slice(at, at + batch), column);
+        for (const closeMs of closes) expect(column.at(closeMs)).toEqual(searched(all.slice(0, at + batch), closeMs));
       }
     }),
     { numRuns: 300 },
   );
-});
-
-test("an unknown column gets a suggestion, and two sources may share a name only for different markets", () => {
-  const data = new OwnData();
-  const rowOf = (symbol: string): OwnRow => ({ timeMs: 0, knownMs: 0, symbol, values: { mood: 1 } });
-  data.append("a.csv", [rowOf("BTCUSDT"), rowOf("SOL")]);
-  data.append("b.csv", [rowOf("ETH"), rowOf("SOL")]);
-  expect(open(data).at(0)?.value).toBe(1);
-  expect(() => open(data, "mod")).toThrow('no column "mod"; did you mean mood?');
-  expect(() => open(data, "mood", "SOL")).toThrow("of SOL is in a.csv and in b.csv");
 });
 
 const dayOf = (hour: number): number => Math.floor(hour / 24);
@@ -83,20 +71,12 @@ test.each<[string, (hour: number) => boolean, number, number | undefined]>([
 ])("the first stale hour of %s", (_, hasRow, lagMs, expected) => {
   const hours = Array.from({ length: 1_000 }, (__, hour) => hour);
   const times = hours.filter((hour) => hasRow(hour)).map((hour) => MONDAY_MS + hour * HOUR_MS);
-  const data = new OwnData();
-  data.append(
-    "a.csv",
-    times.map((timeMs) => ({ timeMs, knownMs: timeMs + lagMs, values: { mood: 1 } })),
-  );
-  expect(hours.find((hour) => open(data).staleAt(MONDAY_MS + hour * HOUR_MS) !== undefined)).toBe(expected);
+  const column = withRows(times.map((timeMs) => ({ timeMs, knownMs: timeMs + lagMs, value: 1 })));
+  expect(hours.find((hour) => column.staleAt(MONDAY_MS + hour * HOUR_MS) !== undefined)).toBe(expected);
 });
 
 test("a stated age counts from the row, and not from its revision", () => {
-  const data = new OwnData();
-  data.append(
-    "a.csv",
-    [10, 19].map((knownMs) => ({ timeMs: 0, knownMs, values: { mood: knownMs } })),
-  );
-  expect(open(data).staleAt(20, 10)).toBeUndefined();
-  expect(open(data).staleAt(21, 10)).toEqual({ sinceMs: 10, ageMs: 11, limitMs: 10 });
+  const column = withRows([10, 19].map((knownMs) => ({ timeMs: 0, knownMs, value: knownMs })));
+  expect(column.staleAt(20, 10)).toBeUndefined();
+  expect(column.staleAt(21, 10)).toEqual({ sinceMs: 10, ageMs: 11, limitMs: 10 });
 });
