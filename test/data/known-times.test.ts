@@ -31,6 +31,16 @@ test.each<[string, string, string, OwnFileOptions?]>([
   ["sessions of two periods", inMarch("09:30 13:30 | 09:30 13:30 | 09:30 13:30"), "2024-03-06 17:30"],
   ["a lunch break", inMarch("09:00 10:00 11:00 12:30 13:30 14:30"), "2024-03-04 15:30"],
   ["a day under its opening", inMarch("09:30 | 09:30 | 09:30"), "2024-03-07 09:30"],
+  [
+    "entries, each with an exit 4h later",
+    inMarch("01:00 05:00 10:00 14:00 | 03:00 07:00 18:00 22:00"),
+    "2024-03-05 23:00",
+  ],
+  [
+    "entries, each with an exit a day later",
+    inMarch("01:00 | 01:00 10:00 | 10:00 15:00 | 15:00 20:00 | 20:00"),
+    "2024-03-08 21:00",
+  ],
   ["events", inMarch("10:17 13:42 | 09:05 | 16:00"), "2024-03-06 16:00"],
   ["events a minute apart", inMarch("10:17 10:18 13:42 | 16:00"), "2024-03-05 16:00"],
   ["the times of writing", inMarch("10:00:03 11:00:03 12:00:03 13:00:03"), "2024-03-04 13:00:03"],

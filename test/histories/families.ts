@@ -3,7 +3,7 @@ import holding from "./hold.ts";
 
 // Kinds of strategy whose returns have very different shapes. Their steps suit bars that move by about 1%.
 
-const trend = defineAgent(({ market, indicators }) => {
+const trend = defineAgent(({ market, indicators, parameters: { idle: _idle } }) => {
   const rise = indicators.roc(10);
   return { onBar: (agent) => agent.target({ [market.symbol]: 0.5 * Math.sign(rise.value) }, { tolerance: 0.2 }) };
 });

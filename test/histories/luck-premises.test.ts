@@ -26,7 +26,8 @@ const byColumn = defineAgent<{ name?: string }>(({ market, indicators, parameter
   const column = indicators.column(name);
   return { onBar: (agent) => agent.target({ [market.symbol]: column.value > 0 ? 0.9 : 0 }, { tolerance: 0.2 }) };
 });
-const fade = defineAgent(({ market }) => ({
+/** Its parameter changes nothing, and gives a sweep something to vary. */
+const fade = defineAgent(({ market, parameters: { idle: _idle } }) => ({
   onBar: (agent, { open, close }) => agent.target({ [market.symbol]: close < open ? 0.9 : 0 }, { tolerance: 0.2 }),
 }));
 const fadePair = defineAgent(() => ({

@@ -73,13 +73,17 @@ function monthsOf({ wallMs }: Labels): Grid | undefined {
 
 /** Labels that follow each other at one step, but for nights, weekends and other gaps. */
 function steadyGridOf({ startMs, wallMs }: Labels): Grid | undefined {
-  const [stepMs, count] = commonestOf(stepsOf(wallMs).map((ms) => withoutClockChange(ms)));
+  const stepsMs = stepsOf(wallMs).map((ms) => withoutClockChange(ms));
+  const [stepMs, count] = commonestOf(stepsMs);
   const share = count / (wallMs.length - 1);
   if (stepMs < 1_000 || shareOf(startMs, (ms) => isRound(ms, stepMs)) < MOST) return undefined;
+  // Entries at any time, each with its exit a fixed time later, repeat a step too. Their other steps do not fit it.
+  const hasWholeGaps = shareOf(stepsMs, (ms) => ms % stepMs === 0) >= 0.9;
   if (stepMs < DAY_MS) {
-    // A session may have only two periods. Then they are an even part of a day.
-    const shareMin = DAY_MS % stepMs === 0 ? 1 / 3 : 0.6;
-    return count >= REPEATS_MIN && share >= shareMin ? { stepMs } : undefined;
+    // A session may have only two periods, whose times move with the clocks.
+    const hasTwoPeriods = (): boolean => DAY_MS % stepMs === 0 && new Set(wallMs.map((ms) => clockOf(ms))).size <= 4;
+    const hasPace = share >= 0.6 || (share >= 1 / 3 && (hasWholeGaps || hasTwoPeriods()));
+    return count >= REPEATS_MIN && hasPace ? { stepMs } : undefined;
   }
   if (stepMs % WEEK_MS === 0) {
     const [weekday] = commonestOf(wallMs.map((ms) => weekdayOf(ms)));
@@ -88,7 +92,8 @@ function steadyGridOf({ startMs, wallMs }: Labels): Grid | undefined {
     const hasPace = count >= (stepMs === WEEK_MS ? 1 : 2) && share >= MOST;
     return beginsWeek && hasPace ? { stepMs } : undefined;
   }
-  const hasPace = count >= (stepMs === DAY_MS ? 2 : REPEATS_MIN) && share >= (stepMs === DAY_MS ? 0.5 : MOST);
+  const isDaily = stepMs === DAY_MS && hasWholeGaps && count > 1;
+  const hasPace = isDaily || (count >= REPEATS_MIN && share >= MOST);
   return hasPace && stepMs % DAY_MS === 0 ? { stepMs } : undefined;
 }
 
