@@ -42,5 +42,8 @@ export function scriptedBacktest(
     const note = (_: RunningAgent, event: Fill | OrderEvent): void => void events.push({ ...event, bar });
     return { onStart: act, onBar: act, onFill: note, onOrder: note };
   });
-  return { record: runBacktest({ agent, bars: barsOf(rows), tick: "1", lot: "1", fee: 0, ...options }), events };
+  return {
+    record: runBacktest({ agent, bars: barsOf(rows), tick: "1", lot: "1", fee: 0, slippage: 0, ...options }),
+    events,
+  };
 }

@@ -66,7 +66,7 @@ export function inBacktest(
       { symbol },
     );
   });
-  const terms = { cash: 100_000, fee: 0, tick: "0.001", lot: "1", volumeShare: 0, intervalMs: BAR_MS };
+  const terms = { cash: 100_000, fee: 0, slippage: 0, tick: "0.001", lot: "1", volumeShare: 0, intervalMs: BAR_MS };
   return runBacktest({
     agent,
     bars,

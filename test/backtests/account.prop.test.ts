@@ -60,6 +60,7 @@ test.each(SEEDS)("splits and rolls without costs change no day's equity, seed %i
       ...common,
       seed,
       fee: 0,
+      slippage: 0,
       interval: seed % 3 === 0 ? "2d" : "1d",
       data: { A: days(A) },
       ...options,

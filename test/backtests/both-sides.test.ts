@@ -107,6 +107,7 @@ describe.each([
         fixedRates: { EUR: rate },
         instruments: { A: terms, B: terms },
         check: false,
+        slippage: 0,
         leverage,
       });
       const qty = Math.floor((5_000 - ofOrder) / (10 / leverage + ofShare));

@@ -75,7 +75,7 @@ test("days of two zones are merged by their closes, and no order gets an opening
   }));
   const prices = [10, 11, 12, 13, 14, 15, 16];
   const data = { N: days(prices, 0, " 00:00-05:00"), T: days(prices, 0, " 00:00+09:00") };
-  const result = await backtest({ strategy, data, check: false });
+  const result = await backtest({ strategy, data, check: false, slippage: 0 });
   expect(seen.join("")).toBe("TN".repeat(7));
   expect(result.fills.map(({ instrument, price }) => instrument + price)).toEqual(["N11", "T12"]);
   expect(result.equity).toHaveLength(8);
@@ -113,7 +113,7 @@ test("a purchase waits for the sale that pays for it in another zone", async () 
   }));
   const prices = [10, 10, 10, 10, 10];
   const data = { N: days(prices, 0, " 00:00-05:00"), T: days(prices, 0, " 00:00+09:00") };
-  const result = await backtest({ strategy, data, check: false, fee: 0 });
+  const result = await backtest({ strategy, data, check: false, fee: 0, slippage: 0 });
   expect(fillsOf(result)).toEqual(["01-01 buy 900 at 10", "01-03 sell 900 at 10", "01-04 buy 900 at 10"]);
   expect(said(result, "postponed")).toMatch(/^1 purchase/);
 });

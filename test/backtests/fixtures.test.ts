@@ -24,7 +24,14 @@ describe("portfolios that vectorbt and bt have computed", () => {
     ["rotation", 0.001, every(10, (best) => Object.fromEntries(best.slice(0, 2).map((symbol) => [symbol, 0.49])))],
     ["actions", 0, every(Infinity, () => ({ AAA: 0.4, BBB: 0.4 }))],
   ])("%s has each day's equity to the cent", async (name, fee, strategy) => {
-    const { equity } = await backtest({ strategy, data: `${FOLDER}/${name}/data`, cash: 100_000, fee, check: false });
+    const { equity } = await backtest({
+      strategy,
+      data: `${FOLDER}/${name}/data`,
+      cash: 100_000,
+      fee,
+      slippage: 0,
+      check: false,
+    });
     const rows = readFileSync(`${FOLDER}/${name}/equity.csv`, "utf8").trim().split("\n").slice(1);
     expect(equity.slice(1).map((day) => day.equity)).toEqual(
       rows.map((row): unknown => expect.closeTo(Number(row.split(",")[1]), 2)),

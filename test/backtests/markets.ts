@@ -38,7 +38,7 @@ export function scripted(
       },
     };
   });
-  return backtest({ strategy, bars: {}, data, fee: 0, check: false, ...options });
+  return backtest({ strategy, bars: {}, data, fee: 0, slippage: 0, check: false, ...options });
 }
 
 export const cents = (amount: number): number => Math.round(amount * 100) / 100 + 0;

@@ -20,7 +20,7 @@ function rotating(data: BacktestCall["data"], weights: Record<string, number>[])
     let close = 0;
     return { onBars: (agent) => void (close < weights.length && agent.target(weights[close++], { at })) };
   });
-  return backtest({ strategy, bars: {}, data, cash: 10_000, fee: 0, check: false });
+  return backtest({ strategy, bars: {}, data, cash: 10_000, fee: 0, slippage: 0, check: false });
 }
 
 /** Two hours a day, which end long before the day does. */

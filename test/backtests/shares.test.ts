@@ -131,6 +131,7 @@ test("a symbol is seen and traded only while it is in the universe, and sold whe
     instruments: { B: { inUniverse: ["2024-01-02..2024-01-04"] } },
     check: false,
     fee: 0,
+    slippage: 0,
   });
   expect(seen).toEqual(["A", "AB", "AB", "AB", "A", "A"]);
   expect(fillsOf(result).slice(1)).toEqual(["01-03 buy 200 at 20", "01-05 sell 200 at 25 universe"]);

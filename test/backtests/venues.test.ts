@@ -52,7 +52,7 @@ const orders = written(
 
 /** @param days for each close, the quantity to trade in each market */
 const run = (days: number[][], options: Partial<LabOptions> = {}) =>
-  backtest({ strategy: orders, data: flat, parameters: { days }, fee: 0, check: false, ...options });
+  backtest({ strategy: orders, data: flat, parameters: { days }, fee: 0, slippage: 0, check: false, ...options });
 type Result = Awaited<ReturnType<typeof run>>;
 const fillsOf = ({ fills }: Result) => fills.map(({ instrument, side, qty }) => `${side} ${qty} ${instrument}`);
 const equitiesOf = ({ venues }: Result) => venues?.map(({ finalEquity }) => Number(finalEquity.toFixed(4)));

@@ -42,7 +42,7 @@ const hold =
     quantities.map((qty, at) => (qty > 0 ? agent.buy(markets[at], { qty }) : agent.sell(markets[at], { qty: -qty })));
 
 /** With 1,000 of cash, a position of 20 loses half of the account in a move of 25. */
-const TERMS = { cash: 1000, leverage: 10, maintenance: 0.01, fee: 0, tick: 1, lot: 1, bars: {} } as const;
+const TERMS = { cash: 1000, leverage: 10, maintenance: 0.01, fee: 0, slippage: 0, tick: 1, lot: 1, bars: {} } as const;
 
 async function run(enter: Entry, data: string[], options: Partial<LabOptions> = {}) {
   const strategy = defineAgent(({ markets }) => {
@@ -50,52 +50,86 @@ async function run(enter: Entry, data: string[], options: Partial<LabOptions> = 
     return { onBars: (agent) => void (closes++ === 0 && enter(agent, markets)) };
   });
   const result = await backtest({ strategy, data, check: false, ...TERMS, ...options });
-  return { ...result, said: said(result.findings).join("\n") };
+  const liquidation = result.findings.find(({ check }) => check === "liquidation")?.sentence ?? "";
+  return { ...result, said: said(result.findings).join("\n"), liquidation };
 }
 
-describe("positions at their worst prices together", () => {
+const beside =
+  (order: Parameters<RunningAgent["buy"]>[1]): Entry =>
+  (agent, [first, second]) => [agent.buy(first, { qty: 20 }), agent.buy(second, order)];
+
+describe("all lows together, or all highs", () => {
+  test("liquidate the account at the prices at which its margin is reached", async () => {
+    const result = await run(hold(20, 20), coins(dip(70), dip(70)));
+    expect(result.liquidation).toMatch(/liquidated by 2024-01-01 04:00.*which finer candles may clear/);
+    // 1,000 - 40 * (100 - p) = 0.01 * 40 * p at 75.76.
+    expect(result.fills.slice(2).map(({ price }) => price)).toEqual([76, 76]);
+    expect([result.isLiquidated, result.equity.at(-1)?.equity, result.said]).toEqual([true, 0, ""]);
+  });
+
+  test.each<[string, Entry, Row[], Row[], boolean]>([
+    ["above 0 but below the margin", hold(20, 20), dip(75), dip(76), true],
+    ["shorts at their highs", hold(-20, -20), dip(100, 130), dip(100, 130), true],
+    ["in the candle at whose opening they were bought", hold(20, 20), [100, wick(70)], [100, wick(70)], true],
+    ["just above the margin", hold(20, 20), dip(77), dip(76), false],
+    ["in different candles", hold(20, 20), [...dip(70), 100], [100, ...dip(70)], false],
+    ["bought with cash", hold(5, 5), dip(1), dip(1), false],
+    ["a short gains what a long loses", hold(30, -30), dip(70), dip(70), false],
+    ["a near stop saves the account", beside({ qty: 20, exits: { stopLoss: "10%" } }), dip(70), dip(60, 110), false],
+    ["a far stop counts with its loss", beside({ qty: 20, exits: { stopLoss: "25%" } }), dip(70), dip(60, 110), true],
+    [
+      "a take-profit comes after the low",
+      beside({ qty: 20, exits: { takeProfit: "5%" } }),
+      dip(70),
+      dip(60, 110),
+      true,
+    ],
+    ["an entry inside the candle counts from its price", beside({ qty: 20, price: 90 }), dip(70), dip(60, 110), true],
+    ["an entry that the candle misses does not count", beside({ qty: 20, price: 50 }), dip(70), dip(60, 110), false],
+  ])("%s", async (_, enter, first, second, isLiquidated) => {
+    const result = await run(enter, coins(first, second));
+    expect([result.isLiquidated, result.said]).toEqual([isLiquidated, ""]);
+  });
+
+  test("a stop that saves the account fills at its own price", async () => {
+    const { fills } = await run(beside({ qty: 20, exits: { stopLoss: "10%" } }), coins(dip(70), dip(60, 110)));
+    expect(fills.at(-1)).toMatchObject({ side: "sell", price: 90 });
+  });
+
+  test.each([false, true])("liquidate forty small positions, with markets kept awake: %s", (staysAwake) => {
+    const [bars, ...others] = Array.from({ length: 40 }, (_, at) => ({ ...barsOf(dip(70)), symbol: `S${at}` }));
+    const once = defineAgent(({ market }) => ({
+      onBar: (agent) => void (agent.holding(market).qty === 0 && agent.buy(market, { qty: 1 })),
+    }));
+    const terms = { tick: "1", lot: "1", fee: 0, slippage: 0, leverage: 10, cash: 1000, staysAwake };
+    const { fills, counts, daily } = runBacktest({ agent: onBarsOf(once, {}), bars, others, ...terms });
+    expect([counts.isLiquidated, fills.length, daily.equity.at(-1)]).toEqual([true, 80, 0]);
+    expect(new Set(fills.slice(40).map(({ timeMs }) => timeMs))).toEqual(new Set([3 * HOUR_MS]));
+  });
+
+  test("count in the account's currency", async () => {
+    const rates = file("EURUSD", flat(5).fill(2));
+    const options = { currency: "EUR", rates, instruments: { AAA: { currency: "USD" }, BBB: { currency: "USD" } } };
+    const after = (low: number) => run(hold(40, 40), [file("AAA", dip(low)), file("BBB", dip(low))], options);
+    expect([(await after(70)).isLiquidated, (await after(77)).isLiquidated]).toEqual([true, false]);
+  });
+
+  test("are a margin call where a margin is stated", async () => {
+    const terms = { margin: { initial: 20, maintenance: 10 } };
+    const instruments = { AAAUSDT: terms, BBBUSDT: terms };
+    const { fills, isLiquidated } = await run(hold(20, 20), coins(dip(80), dip(80)), { instruments });
+    expect([isLiquidated, fills[2]]).toMatchObject([false, { exit: "marginCall", price: 85 }]);
+  });
+});
+
+describe("worst prices that need not have come together", () => {
   test("void the result, name the candle, and change no fill", async () => {
-    const twice = [...dip(70), wick(60), 100];
-    const result = await run(hold(20, 20), coins(twice, twice));
+    const twice = [...dip(70, 130), wick(60, 140), 100];
+    const result = await run(hold(20, -20), coins(twice, twice));
     expect(result.said).toBe(
-      "critical: The account may have been liquidated in the candle of 2024-01-01 03:00 (and in 1 later candle). With all positions at their worst prices together, its equity was -200.00 USDT against a maintenance margin of 28.00: test on finer candles, or hold less.",
+      "critical: The account may have been liquidated in the candle of 2024-01-01 03:00 (and in 1 later candle). With all positions at their worst prices together, its equity was -200.00 USDT against a maintenance margin of 40.00: test on finer candles, or hold less.",
     );
     expect([result.isLiquidated, result.fills.length, result.equity.at(-1)?.equity]).toEqual([false, 2, 1000]);
-  });
-
-  test.each<[string, Entry, Row[], Row[], string]>([
-    [
-      "above 0 but below the margin",
-      hold(20, 20),
-      dip(75),
-      dip(76),
-      "was 20.00 USDT against a maintenance margin of 30.20",
-    ],
-    ["a long at its low and a short at its high", hold(20, -20), dip(70, 130), dip(70, 130), "was -200.00"],
-    ["in the candle at whose opening they were bought", hold(20, 20), [100, wick(70)], [100, wick(70)], "01:00"],
-    ["just above the margin", hold(20, 20), dip(76), dip(76), ""],
-    ["in different candles", hold(20, 20), [...dip(70), 100], [100, ...dip(70)], ""],
-    ["bought with cash", hold(5, 5), dip(1), dip(1), ""],
-    ["liquidated by one alone", hold(20, 20), dip(40), dip(70), ""],
-    ["liquidated at the close", hold(20, 20), [100, [100, 100, 70, 70]], [100, [100, 100, 70, 70]], ""],
-  ])("%s", async (_, enter, first, second, expected) => {
-    const { said: sentence } = await run(enter, coins(first, second));
-    expect(sentence).toMatch(expected === "" ? /^$/ : expected);
-  });
-
-  const beside =
-    (order: Parameters<RunningAgent["buy"]>[1]): Entry =>
-    (agent, [first, second]) => [agent.buy(first, { qty: 20 }), agent.buy(second, order)];
-
-  test.each<[string, Entry, string]>([
-    ["a near stop saves the account", beside({ qty: 20, exits: { stopLoss: "10%" } }), ""],
-    ["a far stop counts with its loss", beside({ qty: 20, exits: { stopLoss: "25%" } }), "was -100.00"],
-    ["a take-profit may come after the low", beside({ qty: 20, exits: { takeProfit: "5%" } }), "was -400.00"],
-    ["an entry inside the candle counts from its price", beside({ qty: 20, price: 90 }), "was -200.00"],
-    ["an entry that the candle misses does not count", beside({ qty: 20, price: 50 }), ""],
-  ])("%s", async (_, enter, expected) => {
-    const { said: sentence } = await run(enter, coins(dip(70), dip(60, 110)));
-    expect(sentence).toMatch(expected === "" ? /^$/ : expected);
   });
 
   test("a day's low counts in each of its hours, and in no other", async () => {
@@ -103,22 +137,6 @@ describe("positions at their worst prices together", () => {
     const withDipAt = (hour: number) => run(hold(20, 20), [days, file("BBBUSDT", flat(72).with(hour, wick(70)))]);
     expect((await withDipAt(29)).said).toContain("in the candle of 2024-01-02 05:00. ");
     expect((await withDipAt(48)).said).toBe("");
-  });
-
-  test("count in the account's currency", async () => {
-    const rates = file("EURUSD", flat(5).fill(2));
-    const options = { currency: "EUR", rates, instruments: { AAA: { currency: "USD" }, BBB: { currency: "USD" } } };
-    const { said: sentence } = await run(hold(40, 40), [file("AAA", dip(70)), file("BBB", dip(70))], options);
-    expect(sentence).toContain("was -200.00 EUR against a maintenance margin of 28.00");
-  });
-
-  test("are a margin call where a margin is stated, unless there was one", async () => {
-    const terms = { margin: { initial: 20, maintenance: 10 } };
-    const instruments = { AAAUSDT: terms, BBBUSDT: terms };
-    expect((await run(hold(20, 20), coins(dip(80), dip(80)), { instruments })).said).toMatch(
-      /had a margin call.*was 200.00 USDT against a maintenance margin of 400.00/,
-    );
-    expect((await run(hold(20, 20), coins(dip(60), dip(80)), { instruments })).said).toBe("");
   });
 });
 
@@ -143,7 +161,7 @@ describe("hedges and venues", () => {
     ];
     const data = [file("AAAUSDC", dip(60)), file("AAAUSDT", dip(80)), file("BBBUSDT", dip(60))];
     const options = { instruments: { AAAUSDC: { base: "AAA", currency: "USDT" } } };
-    expect((await run(enter, data, options)).said).toContain("was -100.00");
+    expect((await run(enter, data, options)).isLiquidated).toBe(true);
   });
 
   test("gains and cash at another venue do not help, and its losses do not count", async () => {
@@ -153,20 +171,25 @@ describe("hedges and venues", () => {
       );
     const both: Entry = (agent, markets) => [0, 1].map((coin) => hedged(agent, [markets[coin], markets[coin + 2]]));
     const cash = { binance: 4000, "binance-usdm": 1000 };
-    expect((await run(both, pairs(130), { cash })).said).toMatch(/^critical: The account at binance-usdm .* -200.00/);
-    expect((await run(both, pairs(120), { cash })).said).toBe("");
+    const squeezed = await run(both, pairs(130), { cash });
+    expect(squeezed.liquidation).toMatch(/liquidated at binance-usdm .*finer candles/);
+    expect(squeezed.fills.slice(4).map(({ exit }) => exit)).toEqual(["liquidation", "liquidation", "unwind", "unwind"]);
+    expect(await run(both, pairs(120), { cash })).toMatchObject({ said: "", liquidation: "" });
   });
 });
 
 describe("of copies, swarms and sweeps", () => {
   const copies = (qty: number) =>
     defineAgent<{ qty?: number }>(({ market, parameters }) => ({
-      onBar: (agent) => void (agent.holding(market).qty === 0 && agent.buy(market, { qty: parameters.qty ?? qty })),
+      onBar(agent) {
+        const side = market.symbol.startsWith("A") ? "buy" : "sell";
+        if (agent.holding(market).qty === 0) agent[side](market, { qty: parameters.qty ?? qty });
+      },
     }));
 
   test("copies share the account, and a member has its own", () => {
-    const [bars, ...others] = ["A", "B"].map((symbol) => ({ ...barsOf(dip(70)), symbol }));
-    const options = { bars, others, tick: "1", lot: "1", fee: 0, leverage: 10 };
+    const [bars, ...others] = ["A", "B"].map((symbol) => ({ ...barsOf(dip(70, 130)), symbol }));
+    const options = { bars, others, tick: "1", lot: "1", fee: 0, slippage: 0, leverage: 10 };
     const [bold, calm] = [20, 1].map((qty) => onBarsOf(copies(qty), {}));
     expect(said(runBacktest({ ...options, agent: bold, cash: 1000 }).findings)).toHaveLength(1);
     expect(said(runBacktest({ ...options, agent: swarm({ bold, calm }), cash: 2000 }).findings)).toEqual([
@@ -175,8 +198,11 @@ describe("of copies, swarms and sweeps", () => {
   });
 
   const search = async (closes: readonly number[], more = {}) => {
-    const rows = [100, 100, wick(70), ...closes];
-    const data = ["AAAUSDT", "BBBUSDT"].map((symbol) => file(symbol, rows, DAY_MS));
+    const rows = (later: readonly number[]) => [100, 100, wick(70, 130), ...later];
+    const data = [
+      file("AAAUSDT", rows(closes), DAY_MS),
+      file("BBBUSDT", rows(closes.map((close) => 200 - close)), DAY_MS),
+    ];
     const options = { ...TERMS, data, objective: "totalReturn", runs: place.file("runs") } as const;
     return said((await sweep({ ...options, strategy: copies(0), vary: { qty: [1, 20] }, ...more })).findings);
   };

@@ -33,7 +33,7 @@ place.write(
 );
 const PAIR =
   `pair.ts --symbol BTCUSDT --data binance=spot.csv --data binance-usdm=perp.csv --funding binance-usdm=rates.csv
-  --tick 0.01 --lot binance=0.1 --lot binance-usdm=1 --cash 4000`.split(/\s+/);
+  --tick 0.01 --lot binance=0.1 --lot binance-usdm=1 --cash 4000 --funding-unit fraction --fee 0.1%`.split(/\s+/);
 
 test("a closed pair is one trade, whose parts are those of a hand calculation", async () => {
   const result = await place.json("backtest", ...PAIR, "--no-check", "--set", "exitDay=3", "--slippage", "1%");
@@ -62,7 +62,7 @@ test("an open pair is valued at the last gap, and its funding does not hide its 
 
 test("stress shows the short's margin at its tightest, and a run agrees with its point of liquidation", async () => {
   const rallies = ["--stress", "rally=149%", "--stress", "rally=150%"];
-  const { stdout } = await place.run("stress", ...PAIR, "--fee", "0", "--workers", "1", ...rallies, "--json");
+  const { stdout } = await place.run("stress", ...PAIR.slice(0, -1), "0", "--workers", "1", ...rallies, "--json");
   const { margins = [], struck } = JSON.parse(stdout) as CandleStress;
   // 2000 - 10 × 19 + 11, against 0.5% of 1210.
   expect(margins).toMatchObject([{ venue: "binance-usdm", equity: 1_821, shortValue: 1_210 }]);

@@ -1,3 +1,4 @@
+import { usualTermsOf } from "../../src/connectors/usual-terms.ts";
 import { generateKeyPairSync, verify } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import { openExchange } from "../../src/connectors/exchanges.ts";
@@ -59,6 +60,7 @@ describe.each(EXCHANGES)("%s", (exchange) => {
       count: 300,
       firstMs: span.fromMs,
       defects: [],
+      listed: { exchange, ...usualTermsOf(exchange), tick: listed.tick, lot: listed.lot },
     });
     expect((await place.run(...download, `${exchange}q`)).stderr).toContain(`did you mean ${exchange}?`);
   });

@@ -63,6 +63,7 @@ test("a backtest takes the strategy's interval, pays the funding, and replays un
     strategy: buyer({ interval: "4h" }),
     data,
     fee: 0,
+    slippage: 0,
     runs,
     check: false,
   });
@@ -91,6 +92,7 @@ test("--funding finds one market's rates in the folder, by any spelling", async 
     funding: data,
     symbol: "BUSDT",
     fee: 0,
+    slippage: 0,
     check: false,
   });
   expect(equity.at(-1)?.equity).toBe(9_995);
@@ -108,7 +110,7 @@ test("a perpetual pays funding under the strategy's spelling, and its spot marke
       });`,
       "holder.mjs",
     );
-  const options = { data: [spot, join(spot, "futures")], fee: 0, check: false };
+  const options = { data: [spot, join(spot, "futures")], fee: 0, slippage: 0, check: false };
   const both = await backtest({ ...options, strategy: holder(["A/USDT", "A/USDT:USDT"]) });
   expect(both.equity.at(-1)?.equity).toBe(9_995);
   const { findings } = await backtest({

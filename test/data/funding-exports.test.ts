@@ -39,7 +39,10 @@ function coins(): string {
 }
 
 describe("the terminal", () => {
-  async function screenOf(rates: string): Promise<{ summary: string; stderr: string; report: string }> {
+  async function screenOf(
+    rates: string,
+    ...flags: string[]
+  ): Promise<{ summary: string; stderr: string; report: string }> {
     const strategy = fileOf(
       `export const bars = {};
       export default ({ markets }) => ({
@@ -51,12 +54,16 @@ describe("the terminal", () => {
     );
     const runs = scratch();
     const files = ["--data", coins(), "--funding", fileOf(rates, "rates.csv"), "--runs", runs];
-    const { stdout, stderr } = await cli("backtest", strategy, ...files, "--no-check");
+    const { stdout, stderr } = await cli("backtest", strategy, ...files, ...flags, "--no-check");
     return { summary: stdout.replaceAll(/\s+/g, " "), stderr, report: /^Report: (.*)/m.exec(stdout)?.[1] ?? "" };
   }
 
   test("shows a critical finding in its own words, as the report does", async () => {
-    const { summary, stderr, report } = await screenOf(table("time,BTCUSDT,ORCAUSDT", (ms) => [ms, 0.01, 0.005]));
+    const { summary, stderr, report } = await screenOf(
+      table("time,BTCUSDT,ORCAUSDT", (ms) => [ms, 0.0001, 0.00005]),
+      "--funding-unit",
+      "bps",
+    );
     expect(summary).toMatch(/critical Do not rely on this result\..*doubtful unit.*ORCAUSDT.*--funding-unit/);
     expect(stderr).toContain("critical: Do not rely");
     expect(readFileSync(report, "utf8")).toContain("Do not rely on it");
@@ -179,7 +186,7 @@ describe("other sources", () => {
 
   test("a calm market's rates in per cent are known by their base rate", async () => {
     const rates = table("time,funding_rate", (ms) => [ms, ms % (40 * HOUR_MS) === 0 ? 0.01 : 10 * rateAt(ms)]);
-    expect(await findingsOf(rates)).toMatch(/^critical: .*doubtful unit/);
+    await expect(findingsOf(rates)).rejects.toThrow("doubtful unit");
   });
 });
 

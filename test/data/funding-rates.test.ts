@@ -149,7 +149,7 @@ describe("forms", () => {
   });
 
   test("options for rates that nothing reads are not ignored", async () => {
-    expect(said(await run({ fundingUnit: "bps" }))).toContain("there are none: give --funding");
+    await expect(run({ fundingUnit: "bps" })).rejects.toThrow("there are none: give --funding");
     await expect(run({ columns: { rate: "volume" } })).rejects.toThrow("--funding-columns names");
   });
 
@@ -159,8 +159,8 @@ describe("forms", () => {
 describe("the unit", () => {
   const inPercent = table("time,funding_rate", (ms, rate) => [ms, percent(rate)]);
 
-  test("a usual rate of 1% is doubted until an option settles it", async () => {
-    expect((await pay(inPercent)).text).toMatch(/^critical: .*the usual rate is 0.0115.*--funding-unit percent/);
+  test("a usual rate of 1% is refused until an option settles it", async () => {
+    await expect(pay(inPercent)).rejects.toThrow(/the usual rate is 0.0115.*--funding-unit percent/);
     await expectClean(inPercent, { fundingUnit: "percent" });
     expect(await pay(inPercent, { fundingUnit: "fraction" })).toEqual({
       paid: 333.5,
@@ -169,7 +169,7 @@ describe("the unit", () => {
   });
 
   test("so are fractions under a header in per cent", async () => {
-    expect((await pay(PLAIN.replace("rate", "rate %"))).text).toMatch(/^critical: .*in the stated unit/);
+    await expect(pay(PLAIN.replace("rate", "rate %"))).rejects.toThrow("in the stated unit");
   });
 
   test("a yearly rate is never paid", async () => {
@@ -251,8 +251,8 @@ describe("rows between payments", () => {
     expect((await pay(rates, { fundingInterval: "8h" })).text).toMatch(/^critical: .*also changes at 2 other times/);
   });
 
-  test("a constant column beside candles is doubted, and a constant hourly rate is paid", async () => {
-    expect((await pay(beside(() => 0.0002))).text).toMatch(/^critical: .*one every 1h.*--funding-interval/);
+  test("a constant column beside candles is refused, and a constant hourly rate is paid", async () => {
+    await expect(pay(beside(() => 0.0002))).rejects.toThrow(/one every 1h.*--funding-interval/);
     expect(
       (
         await pay(
@@ -262,11 +262,6 @@ describe("rows between payments", () => {
       ).text,
     ).toContain(CLEAN);
     expect(await pay(table("time,funding_rate", (ms) => [ms, 0.00002], HOURS))).toEqual({ paid: 4.76, text: CLEAN });
-  });
-
-  test("without --funding, a note says that the column was not paid", async () => {
-    const result = await run({ data: fileOf(beside(() => 0.0001)) });
-    expect(said(result)).toContain("No funding was paid at the rates in the column funding_rate");
   });
 
   test("late stamps are rounded", async () => {
@@ -365,7 +360,9 @@ describe("symbols", () => {
     const funding = venue + fileOf(of("BTC-USDT-SWAP", "ETH-USDT-SWAP", "XRP-USDT-SWAP"));
     const result = await run({ data: venue + coins(), funding });
     expect(result.costs.funding).toBeCloseTo(3 * PAID, 4);
-    expect(said(result)).toMatch(/warning: SOLUSDT\S* has no funding rates/);
+    expect(said(result)).toMatch(
+      venue === "" ? "warning: SOLUSDT has no funding rates" : "No funding was paid on SOLUSDT",
+    );
   });
 
   test("a folder may hold candles, a market's own file and a table of the others", async () => {

@@ -44,7 +44,7 @@ export function holder(qty: number): ReturnType<typeof defineAgent> {
 export function run(options: Options): Promise<Result> {
   const data = options.data ?? fileOf(FLAT_CANDLES, "BTCUSDT.csv");
   const bars = typeof options.strategy === "string" ? {} : { bars: {} };
-  return backtest({ strategy: holder(10), ...bars, check: false, fee: 0, ...options, data });
+  return backtest({ strategy: holder(10), ...bars, check: false, fee: 0, slippage: 0, ...options, data });
 }
 
 /** The findings on the data and on funding, each after its severity. */

@@ -67,7 +67,7 @@ test("a sweep's workers take other spellings too", async () => {
 test("a strategy that declares nothing may name the data's market in any way, but not twice", async () => {
   const run = (weights: object): ReturnType<typeof backtest> => {
     const code = `export default () => ({ onBars: (agent) => agent.target(${JSON.stringify(weights)}) });`;
-    return backtest({ strategy: fileOf(code, "a.mjs"), data: twoCoins("_"), fee: 0, check: false });
+    return backtest({ strategy: fileOf(code, "a.mjs"), data: twoCoins("_"), fee: 0, slippage: 0, check: false });
   };
   expect((await run({ BTCUSDT: 0.5 })).fills).toMatchObject([{ instrument: "BTC_USDT", qty: 50 }]);
   await expect(run({ BTCUSDT: 0.5, "BTC/USDT": 0.1 })).rejects.toThrow("BTC_USDT has two weights");
@@ -109,7 +109,9 @@ test("funding files are found by any spelling", async () => {
     strategy: fileOf(code, "a.mjs"),
     data: twoCoins("_"),
     funding,
+    fundingUnit: "fraction",
     fee: 0,
+    slippage: 0,
     check: false,
   });
   expect(equity.at(-1)?.equity).toBe(9_998);

@@ -60,7 +60,7 @@ describe("in a backtest", () => {
       };
     });
     const data = [`binance=${candles("PEPEUSDT", COIN)}`, `binance-usdm=${candles(contract, prices)}`];
-    return backtest({ strategy, data, fee: 0, check: false, ...options });
+    return backtest({ strategy, data, fee: 0, slippage: 0, check: false, ...options });
   }
 
   test.each([

@@ -41,7 +41,16 @@ async function run(days: readonly Call[], options: Partial<LabOptions> = {}) {
       onBars: (agent) => void calls.shift()?.(agent, markets[0], markets[coins]),
     };
   });
-  const result = await backtest({ strategy, data: pair(FLAT), fee: 0, tick: 0.01, lot: 0.1, check: false, ...options });
+  const result = await backtest({
+    strategy,
+    data: pair(FLAT),
+    fee: 0,
+    slippage: 0,
+    tick: 0.01,
+    lot: 0.1,
+    check: false,
+    ...options,
+  });
   const fills = result.fills.map(({ timeMs, instrument, side, qty, price }) => {
     const leg = instrument.endsWith("usdm") ? "perp" : "spot";
     return `${new Date(timeMs).getUTCDate()}: ${side} ${qty} ${leg} at ${price}`;

@@ -18,7 +18,7 @@ const still = (count: number, price = 100): Day[] => Array.from({ length: count 
 const DIP: Day[] = [100, 100, [100, 100, 80, 80], [80, 100, 80, 100], ...still(16)];
 
 async function stressOf(options: LabOptions, shocks = ["gap", "outage"], histories = 20) {
-  const prepared = await prepare("backtest", { bars: {}, fee: 0, ...options }, {});
+  const prepared = await prepare("backtest", { bars: {}, fee: 0, slippage: 0, ...options }, {});
   return runStress({
     ...workersFor({ ...prepared, file: undefined }),
     histories,

@@ -240,7 +240,12 @@ describe("a hedge", () => {
   test("covers given coins, and gets only the funding of its time", async () => {
     const times = [-8 * 3_600_000, 10_000].map((ms) => new Date(START_MS + ms).toISOString());
     place.write("rates.csv", `time,funding_rate\n${times[0]},0.003\n${times[1]},0.001\n`);
-    const terms = { holds: { BTC: 4 }, funding: place.file("rates.csv"), fundingInterval: "10s" };
+    const terms = {
+      holds: { BTC: 4 },
+      funding: place.file("rates.csv"),
+      fundingInterval: "10s",
+      fundingUnit: "fraction",
+    } as const;
     const result = await run(
       maker(() => undefined, hedge),
       [recording([], SPOT), recording()],
@@ -322,10 +327,10 @@ describe("on spot", () => {
     expect([start, fillsOf(result), profitOf(result)]).toEqual([[CASH - 3_000, CASH, 3], ["500 sell 3@1001"], 3]);
   });
 
-  test("an order below Binance's usual minimum gets a warning", async () => {
-    const cheap = recording(["500 trade sell 999 4"], { ...SPOT, tick: "0.001" });
-    expect(findingOf(await run(maker(bid(4, 0.999)), cheap), "small orders")).toContain("--min-notional");
-    expect(findingOf(await run(maker(bid(6, 0.999)), cheap), "small orders")).toBeUndefined();
+  test("an order below Binance's usual minimum is refused", async () => {
+    const cheap = recording(["500 trade sell 900 9"], { ...SPOT, tick: "0.001" });
+    expect(fillsOf(await run(maker(bid(4, 0.999)), cheap))).toEqual([]);
+    expect(fillsOf(await run(maker(bid(6, 0.999)), cheap))).toHaveLength(1);
   });
 
   test("a short sale takes a loan, and is denied without one", async () => {

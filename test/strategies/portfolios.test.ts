@@ -22,7 +22,7 @@ test("if prices open higher, purchases are cut in proportion, whatever the order
     [a, b],
     [b, a],
   ]) {
-    const record = runBacktest({ agent, bars, others: [other], fee: 0 });
+    const record = runBacktest({ agent, bars, others: [other], fee: 0, slippage: 0 });
     expect([fillsOf(record), record.counts.refusals]).toEqual([["A buy 600", "B buy 200"], { freeBalance: 2 }]);
   }
 });
@@ -66,8 +66,14 @@ export default () => ({ onBars(agent) {
   );
   const [agent, data, funding] = ["hold.mjs", "data", "funding"].map((name) => place.file(name));
   const options = {
-    ...(await loadInputs({ agent, data: [data], funding, reading: { fromMs: Date.UTC(2024, 0, 2) } })),
+    ...(await loadInputs({
+      agent,
+      data: [data],
+      funding,
+      reading: { fromMs: Date.UTC(2024, 0, 2), fundingUnit: "fraction" },
+    })),
     lot: "1",
+    slippage: 0,
   };
   const record = runBacktest(options);
   expect(fillsOf(record)).toEqual(["ALL buy 75", "OLD buy 500", "OLD sell 500"]);
@@ -112,7 +118,7 @@ test("walk-forward pays for moving from one instrument to another", () => {
     return {
       parameters: {},
       equityShare: 1,
-      record: runBacktest({ agent, bars: series[0], others: [series[1]], fee: 0 }),
+      record: runBacktest({ agent, bars: series[0], others: [series[1]], fee: 0, slippage: 0 }),
     };
   });
   expect(joinFolds(choices, { trainDays: 2, testDays: 2 }, 0.01, series).totalReturn).toBeCloseTo(0.995 * 0.99 - 1, 9);

@@ -106,6 +106,7 @@ test("a handled fill is told from another venue's with the same trade id", () =>
     price: 1,
     qty: 1,
     fee: 0,
+    slippage: 0,
     liquidity: "taker",
     exit: undefined,
   } as const;

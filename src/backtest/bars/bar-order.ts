@@ -12,6 +12,9 @@ import { Side } from "../../model/side.ts";
 import { OrderFee } from "../../model/order-fee.ts";
 import type { FixedFees } from "../../model/order-fee.ts";
 
+/** Half a tick is paid from this share of the price on. */
+export const HALF_SPREAD_MIN = 0.0002;
+
 /** An order at the bar venue. A leg with neither trigger nor limit trades at the market. */
 export interface BarOrder {
   request: OrderRequest;
@@ -42,11 +45,14 @@ export interface BarFill {
   readonly order: BarOrder | undefined;
   readonly exit: ExitReason | undefined;
   readonly side: Side;
+  /** On the grid, as the agent and its exits get it. Slippage is rounded against the trader. */
   readonly priceTicks: Ticks;
+  /** The price that the account pays and the record has. With slippage it may lie between two ticks. */
+  readonly paidTicks: number;
   readonly qtyLots: Lots;
   readonly liquidity: "maker" | "taker";
   readonly feeUnits: Units;
-  readonly slippageTicks: Ticks;
+  readonly slippageTicks: number;
   readonly spreadTicks?: number;
   readonly impactTicks?: Ticks;
   /** The rest that it leaves, if that is too small to sell. It is no longer part of the position. */
@@ -73,6 +79,8 @@ export interface FillRules {
   readonly makerMillionths: number;
   readonly takerMillionths: number;
   readonly slippageMillionths: number;
+  /** Half of the narrowest spread. Where that is a noticeable share of the price, takers pay it in place of slippage. */
+  readonly halfSpreadTicks?: number;
   readonly instrument: Instrument;
   /** Set where the minimum of an order holds for closing a long position too, as at a spot exchange. */
   readonly sales?: SaleRules | undefined;
@@ -132,32 +140,55 @@ export function isReached({ side, triggerTicks, limitTicks }: Leg, direction: nu
 /** The fee of an order's next fill, which is added to the order. Its first fill pays what is charged by order. */
 export function chargeFill(
   fee: OrderFee,
-  { qtyLots, priceTicks, liquidity }: Pick<BarFill, "qtyLots" | "priceTicks" | "liquidity">,
+  { qtyLots, paidTicks, liquidity }: Pick<BarFill, "qtyLots" | "paidTicks" | "liquidity">,
   rules: FillRules,
 ): Units {
   const rate = liquidity === "maker" ? rules.makerMillionths : rules.takerMillionths;
-  const rateUnits = feeOf(qtyLots * Math.abs(priceTicks) * rules.instrument.tickLotUnits, rate);
+  const rateUnits = feeOf(Math.round(qtyLots * Math.abs(paidTicks) * rules.instrument.tickLotUnits), rate);
   return fee.charge(rules.fixed, { lots: qtyLots, rateUnits });
 }
 
 /** A fill at the market that no order of the agent's has asked for, with the costs of one. */
 export function forcedFill(lots: Lots, marketTicks: Ticks, exit: ExitReason | undefined, rules: FillRules): BarFill {
   const side = lots > 0 ? Side.buy : Side.sell;
-  const priceTicks = takerTicks({ side, triggerTicks: undefined, limitTicks: undefined }, marketTicks, rules);
-  const fill = { order: undefined, exit, side, priceTicks, qtyLots: Math.abs(lots), liquidity: "taker" } as const;
+  const paidTicks = paidByTaker({ side, triggerTicks: undefined, limitTicks: undefined }, marketTicks, rules);
+  const qtyLots = Math.abs(lots);
   return {
-    ...fill,
-    feeUnits: chargeFill(new OrderFee(), fill, rules),
-    slippageTicks: Math.abs(priceTicks - marketTicks),
+    order: undefined,
+    exit,
+    side,
+    priceTicks: onGrid(side, paidTicks),
+    paidTicks,
+    qtyLots,
+    liquidity: "taker",
+    feeUnits: chargeFill(new OrderFee(), { qtyLots, paidTicks, liquidity: "taker" }, rules),
+    slippageTicks: Math.abs(paidTicks - marketTicks),
   };
 }
 
-/** What a taker pays: the market's price plus slippage, within the leg's limit. */
-export function takerTicks({ side, limitTicks }: Leg, marketTicks: Ticks, rules: FillRules): Ticks {
-  const slippage = Math.ceil((Math.abs(marketTicks) * rules.slippageMillionths) / 1e6);
+/** What a taker pays, in ticks: the market's price plus slippage, within the leg's limit. */
+export function paidByTaker({ side, limitTicks }: Leg, marketTicks: Ticks, rules: FillRules): number {
+  const slippage = slippageAt(marketTicks, rules);
   return side === Side.buy
     ? Math.min(marketTicks + slippage, limitTicks ?? Infinity)
     : Math.max(marketTicks - slippage, limitTicks ?? rules.instrument.priceTicksMin ?? 1);
+}
+
+/** A taker's price on the grid, which is never better than the one that it pays. */
+export function takerTicks(leg: Leg, marketTicks: Ticks, rules: FillRules): Ticks {
+  return onGrid(leg.side, paidByTaker(leg, marketTicks, rules));
+}
+
+export function onGrid(side: Side, paidTicks: number): Ticks {
+  return side === Side.buy ? Math.ceil(paidTicks) : Math.floor(paidTicks);
+}
+
+/** In ticks, and not rounded. */
+export function slippageAt(marketTicks: Ticks, { slippageMillionths, halfSpreadTicks = 0 }: FillRules): number {
+  const ticks = Math.abs(marketTicks);
+  return halfSpreadTicks > 0 && halfSpreadTicks >= HALF_SPREAD_MIN * ticks
+    ? halfSpreadTicks
+    : (ticks * slippageMillionths) / 1e6;
 }
 
 /** The fewest lots by which a long position can be reduced at this price. */

@@ -124,11 +124,11 @@ export class MarginAccount {
     return lots > 0 ? Math.ceil(ticks) : Math.floor(ticks);
   }
 
-  /** @param lots negative for a sale */
-  trade(lots: Lots, priceTicks: Ticks): void {
+  /** @param lots negative for a sale @param priceTicks may lie between two ticks */
+  trade(lots: Lots, priceTicks: number): void {
     const { tickLotUnits, converts, ownRateTicks } = this.terms;
     const { lots: before, costUnits } = this;
-    const units = lots * priceTicks * tickLotUnits;
+    const units = Math.round(lots * priceTicks * tickLotUnits);
     if (ownRateTicks !== undefined) this.rate = ownRateTicks / priceTicks;
     this.lots += lots;
     if (before * lots >= 0) this.costUnits += units;

@@ -34,7 +34,7 @@ export interface ProvisionalFill {
   /** What one tick of its price comes to, in the account's currency. */
   readonly tickMoney: number;
   /** Corrects the record, and pays the difference in cash. The fee stays. */
-  readonly reprice: (final: Pick<BarFill, "priceTicks" | "slippageTicks"> & { readonly impactTicks: Ticks }) => void;
+  readonly reprice: (final: Pick<BarFill, "paidTicks" | "slippageTicks"> & { readonly impactTicks: Ticks }) => void;
 }
 
 /** Charges funding and interest, and writes all that happens to the account into the track record. */
@@ -101,7 +101,7 @@ export class BacktestBooks {
     if (fill.dustLots !== undefined)
       recorder.transfer({ ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 });
     this.closed.onFill(fill.exit, recorder.lastTrade === earlierTrade ? undefined : recorder.lastTrade);
-    const marketTicks = fill.priceTicks - signOf(fill.side) * (fill.slippageTicks + (fill.impactTicks ?? 0));
+    const marketTicks = Math.round(fill.paidTicks - signOf(fill.side) * (fill.slippageTicks + (fill.impactTicks ?? 0)));
     this.extremes.onFill(
       recorder.openTrades.of(tracked),
       numberOnGrid(marketTicks, instrument.tick),
@@ -121,9 +121,9 @@ export class BacktestBooks {
     return {
       fill,
       tickMoney: moneyOf(1),
-      reprice: ({ priceTicks, slippageTicks, impactTicks }) => {
-        account.pay(signOf(fill.side) * (priceTicks - fill.priceTicks) * tickUnits, rate);
-        const price = numberOnGrid(priceTicks, instrument.tick);
+      reprice: ({ paidTicks, slippageTicks, impactTicks }) => {
+        account.pay(Math.round(signOf(fill.side) * (paidTicks - fill.paidTicks) * tickUnits), rate);
+        const price = paidPrice(paidTicks, instrument);
         correct({ price, slippage: moneyOf(slippageTicks), impact: moneyOf(impactTicks) });
       },
     };
@@ -132,7 +132,9 @@ export class BacktestBooks {
   /** Opens a trade with coins that the strategy was given. */
   hold(timeMs: number, qtyLots: Lots, priceTicks: Ticks): void {
     const free = { order: undefined, exit: undefined, liquidity: "taker", feeUnits: 0, slippageTicks: 0 } as const;
-    this.#options.recorder.transfer(this.#tracked(timeMs, { ...free, side: Side.buy, qtyLots, priceTicks }));
+    this.#options.recorder.transfer(
+      this.#tracked(timeMs, { ...free, side: Side.buy, qtyLots, priceTicks, paidTicks: priceTicks }),
+    );
   }
 
   /** The rate that was last charged. The next one is not known before its time. */
@@ -166,7 +168,12 @@ export class BacktestBooks {
     if (restLots === 0) return;
     const priceTicks = price * stepsPerUnit(instrument.tick);
     account.pay(0 - Math.round(restLots * priceTicks * instrument.tickLotUnits));
-    const rest = { side: restLots > 0 ? Side.sell : Side.buy, priceTicks, qtyLots: Math.abs(restLots) };
+    const rest = {
+      side: restLots > 0 ? Side.sell : Side.buy,
+      priceTicks,
+      paidTicks: priceTicks,
+      qtyLots: Math.abs(restLots),
+    };
     this.fill(timeMs, { order: undefined, exit: "split", ...rest, liquidity: "taker", feeUnits: 0, slippageTicks: 0 });
   }
 
@@ -189,7 +196,7 @@ export class BacktestBooks {
       order,
       exit,
       side,
-      priceTicks,
+      paidTicks,
       qtyLots,
       liquidity,
       feeUnits,
@@ -204,7 +211,7 @@ export class BacktestBooks {
       agent,
       instrument: this.#options.marketName,
       side: SIDE_NAMES[side],
-      price: numberOnGrid(priceTicks, instrument.tick),
+      price: paidPrice(paidTicks, instrument),
       qty: numberOnGrid(qtyLots, instrument.lot),
       exit,
       liquidity: this.isOnBook ? liquidity : undefined,
@@ -252,4 +259,10 @@ export class BacktestBooks {
     this.totals.carry += this.#money(units);
     recorder.charge({ kind, agent, instrument: this.#options.marketName, amount: this.#money(units) });
   }
+}
+
+/** Between two ticks, the last digits are the noise of float64. */
+function paidPrice(paidTicks: number, { tick }: Instrument): number {
+  const price = numberOnGrid(paidTicks, tick);
+  return Number.isInteger(paidTicks) ? price : Number(price.toPrecision(14));
 }

@@ -11,6 +11,7 @@ import type { BacktestBooks } from "./backtest-books.ts";
 import type { BarDesk } from "../orders/bar-desk.ts";
 import type { BarHost } from "../host/bar-host.ts";
 import type { Lane } from "../host/bar-port.ts";
+import type { TakenVolume } from "../swarm/taken-volume.ts";
 import type { Row } from "./bar-cursor.ts";
 import { STALE_MS, type Ticker } from "./ticker.ts";
 
@@ -29,6 +30,8 @@ export interface LoopParts {
   /** Length of the agent's bars; 0 if each row is one. */
   readonly gatherMs: number;
   readonly volumeShare: number;
+  /** Set in a swarm, whose members have that share together. */
+  readonly taken?: TakenVolume | undefined;
   /** Whether the venue takes every row, also those in which nothing can happen. */
   readonly staysAwake: boolean;
 }
@@ -187,14 +190,20 @@ export class BarLoop {
 
   /** What a row's own volume lets fill. */
   ownLotsIn(row: Row): number {
-    return isTraded(row, row.volume) ? this.#lotsOfVolume(row.volume) : 0;
+    return isTraded(row, row.volume) ? this.#lotsOfVolume(row.volume, this.ticker.rows + 1) : 0;
   }
 
   /** Trades through the rest of the row, and adds it to the agent's bar. */
   finish(row: Row): void {
-    const { desk, books, lane } = this.#parts;
+    const { desk, books, lane, taken } = this.#parts;
     const { ticker } = this;
     const ticks = this.#ticks;
+    // Other members may have traded since the row opened.
+    if (taken !== undefined)
+      desk.venue.orders.lotsLeft = Math.min(
+        desk.venue.orders.lotsLeft,
+        this.#lotsOfVolume(row.volume, ticker.rows + 1),
+      );
     books.extremes.enterRow(row, books.pointValue);
     desk.venue.finish(ticks);
     if (desk.window !== undefined && row.closeMs > row.openMs && isTraded(ticks, row.volume)) this.#keepWindow(row);
@@ -247,7 +256,7 @@ export class BarLoop {
     // The new position owes no interest for the rows that the market has slept through.
     if (books.hasCarry && this.#venueRows < rows) books.accrue(closedMs - 1, close);
     this.closingMs = this.#tradedMs;
-    const lots = volume === 0 ? 0 : this.#fillableLots(volume);
+    const lots = volume === 0 ? 0 : this.#fillableLots(volume, rows);
     const lotsLeft = this.#venueRows === rows ? Math.min(lots, desk.venue.orders.lotsLeft) : lots;
     const prices = { open: close, high: close, low: close, close };
     const openNs = (this.closingMs - originMs) * 1e6;
@@ -326,17 +335,24 @@ export class BarLoop {
     ticks.high = this.ticker.ticksOf(row.high);
     ticks.low = this.ticker.ticksOf(row.low);
     ticks.close = this.ticker.ticksOf(row.close);
-    ticks.lots = this.#fillableLots(row.volume);
+    ticks.lots = this.#fillableLots(row.volume, this.ticker.rows + 1);
     return ticks;
   }
 
-  #fillableLots(volume: number): number {
-    return Math.min(this.lotsMax, this.#lotsOfVolume(volume));
+  #fillableLots(volume: number, rowNumber: number): number {
+    return Math.min(this.lotsMax, this.#lotsOfVolume(volume, rowNumber));
   }
 
-  #lotsOfVolume(volume: number): number {
-    const lots = volume * this.#parts.volumeShare * this.#lotsPerUnit;
-    return lots > 0 ? Math.floor(lots + 1e-6) : Infinity;
+  #lotsOfVolume(volume: number, rowNumber: number): number {
+    const { volumeShare, taken } = this.#parts;
+    const lots = volume * volumeShare * this.#lotsPerUnit;
+    const takenLots = (taken?.qtyIn(rowNumber) ?? 0) * this.#lotsPerUnit;
+    return lots > 0 ? Math.max(0, Math.floor(lots - takenLots + 1e-6)) : Infinity;
+  }
+
+  /** Tells the other members of a swarm what a fill leaves them of its row's volume. */
+  takeVolume(qtyLots: number): void {
+    this.#parts.taken?.add(this.ticker.rows + Number(this.#isInRow), qtyLots / this.#lotsPerUnit);
   }
 
   protected gather(row: Row, _ticks: TickBar): void {

@@ -76,6 +76,18 @@ export async function openCheckedFunding(
   });
 }
 
+/** @throws {UserError} if the unit or the interval of some rates is in doubt, and no option has stated it */
+export function refuseAmbiguous(all: readonly MarketFunding[], options: FundingOptions): void {
+  if (options.isStoredRun === true) return;
+  const isOpen = (kind: DefectKind): boolean =>
+    (kind === "scale" && options.fundingUnit === undefined) ||
+    (kind === "spacing" && options.fundingIntervalMs === undefined);
+  for (const { symbol, defects } of all) {
+    const open = defects.find(({ kind }) => isOpen(kind));
+    if (open !== undefined) throw new UserError(printable(`funding of ${symbol}: ${open.sentence}`));
+  }
+}
+
 /** A finding for each kind of defect, and the notes on how the rates were read. Holes are weighed after the run. */
 export function rateFindings(all: readonly MarketFunding[]): Finding[] {
   const defects = all.flatMap(({ symbol, defects: own }) => own.map((defect) => ({ ...defect, symbol })));

@@ -1,10 +1,7 @@
+import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { BarFacts, Funding, RateOverrules } from "../../data/bar-types.ts";
-import { dataFinding, readingNote } from "../../data/checks/data-findings.ts";
-import { furtherNames } from "../../data/own/further-values.ts";
 import { holesIn, holeText } from "../../data/funding/rate-checks.ts";
-import { isRateColumn } from "../../data/funding/rate-columns.ts";
-import type { SpooledBars } from "../../data/series/spooled-bars.ts";
 import type { Finding, RoundTrip, TrackRecord } from "../../runs/performance/track-record.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 
@@ -46,22 +43,11 @@ export function isHeldBeyond(timeMs: Float64Array, symbol: string, { trades, ope
   return trades.some(isHeld) || openTrades.some(isHeld);
 }
 
-/** Says so where rates lie beside the candles, or options describe rates, and nothing is paid. */
-export function unpaidFindings(
-  traded: readonly SpooledBars[],
+/** @throws {UserError} if options describe funding rates, and there are none */
+export function checkRatesDescribed(
   funding: Funding | undefined,
   { fundingUnit, fundingIntervalMs, fundingColumns, fundingTimeZone }: RateOverrules,
-): Finding[] {
-  const findings: Finding[] = [];
-  const unpaid = traded.filter(({ symbol }) => fundingOf(funding, symbol) === undefined);
-  const columns = new Set(unpaid.flatMap(({ source }) => furtherNames(source.further).filter(isRateColumn)));
-  if (columns.size > 0)
-    findings.push(
-      readingNote(
-        `No funding was paid at the rates in the column ${namesText([...columns])}: to pay them, give the same file as --funding too.`,
-      ),
-    );
+): void {
   if (funding === undefined && (fundingUnit ?? fundingIntervalMs ?? fundingColumns ?? fundingTimeZone) !== undefined)
-    findings.push(dataFinding("warning", "Options say how to read funding rates, but there are none: give --funding."));
-  return findings;
+    throw new UserError("options say how to read funding rates, but there are none: give --funding, or leave them out");
 }

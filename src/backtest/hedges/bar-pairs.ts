@@ -49,6 +49,11 @@ export class BarPairs {
         playPairRow(pair, this.#account, listener);
   }
 
+  /** After trading in a row that all markets go through together. A liquidation may have cut the legs of any pair. */
+  followInRow({ closeMs }: Holding): void {
+    for (const pair of this.#all) if (pair.lead.closeMs === closeMs) pair.follow();
+  }
+
   /** After trading at an opening. */
   followAtOpening(openMs: number): void {
     for (const pair of this.#all)

@@ -42,10 +42,13 @@ export function summaryOf(terms: MarketTerms, settings: BacktestSettings): Instr
     `${hasSessions ? "weekdays" : "every day"} in ${calendar.timeZone}${hours === undefined ? "" : ` ${hours}`}`,
     `tick ${tick}, lot ${lot}`,
     minNotional !== undefined && `minimum notional ${minNotional}`,
+    Number(terms.minQty) > Number(lot) && `minimum quantity ${terms.minQty}`,
     (kind === "future" || multiplier !== "1") && `multiplier ${multiplier}`,
     initial !== undefined && `margin ${initial} (maintenance ${maintenance})`,
     `fee ${fees.filter(Boolean).join(" + ") || 0}${minimum > 0 ? ` (at least ${minimum})` : ""}`,
-    bars.kind === "trades" && makerRate !== rate && `maker fee ${rateText(makerRate)}`,
+    (bars.kind === "trades" || terms.listed.makerFee !== undefined) &&
+      makerRate !== rate &&
+      `maker fee ${rateText(makerRate)}`,
   ];
   return {
     symbol: bars.symbol,
@@ -118,9 +121,9 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
   about(
     "contract fees",
     "warning",
-    ({ kind, stated }) => kind === "future" && stated.fees === undefined && settings.fee > 0,
-    (names) =>
-      `${names} paid ${rateText(settings.fee)} of each contract's whole value: state the real fee, as in --instrument fees.perContract=2.`,
+    ({ kind, stated }) => kind === "future" && stated.fees === undefined && settings.fee !== 0,
+    (names, first) =>
+      `${names} paid ${rateText(feesOf(first, settings).rate)} of each contract's whole value: state the real fee, as in --instrument fees.perContract=2.`,
   );
   about(
     "joined contracts",

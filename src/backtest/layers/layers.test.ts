@@ -18,7 +18,7 @@ import type { MarketModel } from "./market-layers.ts";
 import { DEFAULT_MODEL } from "./market-layers.ts";
 import { bookOfRows } from "../books/recorded-book.ts";
 
-const ACCOUNT = { tick: "1", lot: "1", fee: 0, cash: 1e12 };
+const ACCOUNT = { tick: "1", lot: "1", fee: 0, slippage: 0, cash: 1e12 };
 const BID = { side: "buy", priceTicks: 99, qtyLots: 100 } as const;
 const buy = (qtyLots: number) => ({ side: "buy", orderType: "market", qtyLots }) as const;
 const model = (given: Partial<MarketModel>): MarketModel => ({ ...DEFAULT_MODEL, latencyMs: 0, ...given });
@@ -328,7 +328,7 @@ describe("the comparison", () => {
 
   test("charges each cost to its layer", async () => {
     const data = recorded([]);
-    const rows = await compareLayers(subjectOf({ agent, ...data, fee: 0 }), data);
+    const rows = await compareLayers(subjectOf({ agent, ...data, fee: 0, slippage: 0 }), data);
     expect(rows).toMatchObject([null, 0, -15, -10, 0, 0].map((change) => ({ change })));
   });
 

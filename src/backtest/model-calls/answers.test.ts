@@ -9,7 +9,7 @@ const agent = defineAgent<{ latencyNs: number }>(({ market, parameters }) => ({
   onAnswer: (self, { answer }) =>
     void self.submit(market, { side: "buy", qtyLots: Number(answer ?? 1), orderType: "market" }),
 }));
-const OPTIONS = { agent, bars: barsOf([10, 11, 12]), lot: "1" };
+const OPTIONS = { agent, bars: barsOf([10, 11, 12]), lot: "1", slippage: 0 };
 
 test.each([
   [2e9, ["1@11", "2@12"]],

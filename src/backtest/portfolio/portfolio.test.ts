@@ -20,7 +20,7 @@ function run(
     };
   });
   const [bars, ...others] = rows.map((each, at) => ({ ...barsOf(each), symbol: "AB"[at] }));
-  return runBacktest({ agent, bars, others, tick: "1", lot: "1", fee: 0, cash: 1_000, ...options });
+  return runBacktest({ agent, bars, others, tick: "1", lot: "1", fee: 0, slippage: 0, cash: 1_000, ...options });
 }
 
 const fillsOf = ({ fills }: BacktestRecord): string[] =>

@@ -1,5 +1,5 @@
-// A portfolio plays each market's row while the others stand at their openings. Markets crash together, though, so the
-// margin is also judged with all positions at their worst prices at once. That changes no fill and no sum.
+// Nobody can know whether the lows of longs came together with the highs of shorts, or with those of rows that close at other
+// times. So the margin is also judged with all positions at their worst prices at once. That changes no fill and no sum.
 import type { Ticks } from "../../core/units.ts";
 import { isReached } from "../bars/bar-order.ts";
 import type { Incidents } from "../results/incidents.ts";
@@ -71,7 +71,7 @@ export class WorstPrices {
     }
   }
 
-  /** Both legs of a pair have come to this price of their rows. */
+  /** A market has come to this price of its row, together with the other leg of its pair. */
   onTurn(lead: Holding, point: "high" | "low" | "close"): void {
     for (const leg of legsOf(lead)) this.#reach(leg, (each) => each.ticksOf(each.cursor[point]));
   }

@@ -53,13 +53,6 @@ const KINDS = {
     what: "held up, because the hedge's book offered nothing within its slippage",
     advice: "a larger slippage in agent.hedge closes sooner, at worse prices",
   },
-  belowMinimum: {
-    check: "small orders",
-    severity: "warning",
-    noun: "order",
-    what: "filled although worth less than 5, which Binance mostly refuses",
-    advice: "give the market's own minimum, as in --min-notional 5",
-  },
   hedgeWaits: {
     check: "hedges",
     severity: "warning",

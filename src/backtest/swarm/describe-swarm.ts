@@ -5,12 +5,10 @@ import { intervalText } from "../../core/bar-interval.ts";
 import { namesText } from "../../core/names-text.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
-import type { Finding, TrackDetails, TrackFill } from "../../runs/performance/track-record.ts";
-import { BarCursor } from "../engine/bar-cursor.ts";
+import type { Finding, TrackDetails } from "../../runs/performance/track-record.ts";
 import { OWN_DATA } from "../inputs/extra-data.ts";
 import { DELISTING_ADVICE } from "../results/incidents.ts";
 import { lastingToTheEnd } from "../instruments/account-days.ts";
-import { rateText } from "../instruments/describe-instruments.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { FinishedMember, PlayedSwarm } from "./played-swarm.ts";
 
@@ -32,11 +30,9 @@ const CHECKS_OF_PLOTS: ReadonlySet<string> = new Set([
   "forecasts",
 ]);
 
-/** @param fills of all members, in order of time */
 export function describeSwarm(
   played: PlayedSwarm,
   all: readonly FinishedMember[],
-  fills: readonly TrackFill[],
 ): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps" | "madeUp"> {
   const funded = all.filter(({ run }) => run.weight > 0);
   const symbols = [...new Set(funded.flatMap(({ run }) => run.symbols))].sort((a, b) =>
@@ -56,7 +52,6 @@ export function describeSwarm(
       ...idleFindings(all),
       ...endedFindings(played, funded),
       ...lossFindings(played),
-      ...volumeFindings(played, fills),
       ...memberFindings(all),
     ],
     limitsBroken: funded.reduce((sum, { record }) => sum + (record.limitsBroken ?? 0), played.events.lossLimitsReached),
@@ -153,32 +148,4 @@ function* lossFindings({ events }: PlayedSwarm): Iterable<Finding> {
   if (events.lossLimitsReached === 0) return;
   const sentence = `The swarm reached a loss limit ${plural(events.lossLimitsReached, "time")}, and all members could then only reduce.`;
   yield { check: "members", severity: "warning", sentence };
-}
-
-/** Each member keeps to `--volume-share` by itself, so together they can take more. */
-function* volumeFindings({ options, plan }: PlayedSwarm, fills: readonly TrackFill[]): Iterable<Finding> {
-  const { volumeShare } = plan.settings;
-  if (volumeShare === 0 || plan.members.length < 2) return;
-  const crowded: { readonly symbol: string; readonly openMs: number }[] = [];
-  for (const [symbol, own] of Map.groupBy(fills, ({ instrument }) => instrument)) {
-    const bars = [options.bars, ...(options.others ?? [])].find((each) => each.symbol === symbol);
-    if (bars === undefined || !bars.hasVolume || bars.intervalMs === 0) continue;
-    const cursor = new BarCursor(bars, own[0].timeMs - bars.intervalMs);
-    for (let at = 0; at < own.length && cursor.openMs < Infinity; cursor.next()) {
-      const first = at;
-      while (at < own.length && own[at].timeMs < cursor.closeMs) at++;
-      if (at - first > 1 && isCrowded(own.slice(first, at), volumeShare * cursor.volume))
-        crowded.push({ symbol, openMs: cursor.openMs });
-    }
-  }
-  if (crowded.length === 0) return;
-  const [{ symbol, openMs }] = crowded.sort((a, b) => a.openMs - b.openMs);
-  const sentence = `Together the members filled more than ${rateText(volumeShare)} of the volume in ${plural(crowded.length, "bar")}, first of ${symbol} at ${timeText(openMs)}: use less --cash, or a smaller --volume-share.`;
-  yield { check: "summed volume", severity: "warning", sentence };
-}
-
-/** In one instrument, each member has one agent. */
-function isCrowded(ofRow: readonly TrackFill[], qtyMax: number): boolean {
-  const qty = ofRow.reduce((sum, fill) => sum + fill.qty, 0);
-  return qtyMax > 0 && qty > qtyMax && ofRow.some(({ agent }) => agent !== ofRow[0].agent);
 }

@@ -2,7 +2,7 @@ import { assert } from "../../core/assert.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import type { ProvisionalFill } from "../engine/backtest-books.ts";
-import { signOf, takerTicks } from "../bars/bar-order.ts";
+import { paidByTaker, signOf } from "../bars/bar-order.ts";
 import type { Impact, OwnImpact } from "../bars/own-impact.ts";
 import { type Flow, flowOf, impactOf } from "../layers/impact-laws.ts";
 import type { LayerPlan } from "../layers/market-layers.ts";
@@ -112,9 +112,9 @@ export class MemberImpact implements Impact {
     const impactTicks = sign * moveTicks;
     this.causedByOthers += (impactTicks - aloneTicks) * provisional.tickMoney;
     if (impactTicks === provisional.fill.impactTicks) return false;
-    const priceTicks = takerTicks(leg, touchTicks + moveTicks, this.sleeve.desk.rules);
-    const slippageTicks = Math.abs(sign * (priceTicks - touchTicks) - impactTicks);
-    provisional.reprice({ priceTicks, slippageTicks, impactTicks });
+    const paidTicks = paidByTaker(leg, touchTicks + moveTicks, this.sleeve.desk.rules);
+    const slippageTicks = Math.abs(sign * (paidTicks - touchTicks) - impactTicks);
+    provisional.reprice({ paidTicks, slippageTicks, impactTicks });
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { feeRatesOf } from "../../connectors/usual-terms.ts";
 import { UserError } from "../../core/errors.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
@@ -199,8 +200,10 @@ export function checkSearch(
   }
 }
 
-/** Where instruments have fees of their own, the run's fills show what they come to. */
-function costRateOf({ fills, costs }: WalkedRecord, { fee, slippage, instruments }: BacktestSettings): number {
+/** Markets have costs of their own, so the run's fills show what they come to. */
+function costRateOf({ fills, costs }: WalkedRecord, settings: BacktestSettings): number {
   const traded = fills.reduce((sum, { price, qty, pointValue = 1 }) => sum + Math.abs(price * qty * pointValue), 0);
-  return (instruments === undefined || traded === 0 ? fee : costs.fees / traded) + slippage;
+  return traded === 0
+    ? feeRatesOf(settings, {}).taker + (settings.slippage ?? 0)
+    : (costs.fees + costs.slippage) / traded;
 }

@@ -1,11 +1,10 @@
 // Reads the candles and funding rates of each venue apart, so that one symbol's series are not joined.
-import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { marketName, splitMarketName } from "../../agents/market-name.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
-import type { BarOptions, Funding } from "../../data/bar-types.ts";
+import type { BarOptions, Funding, GivenRates } from "../../data/bar-types.ts";
 import { dataFinding, readingNote } from "../../data/checks/data-findings.ts";
 import { chooseFiles, fundingFiles } from "../../data/folders/folder-choice.ts";
 import { spooledBars, type SpooledBars } from "../../data/series/spooled-bars.ts";
@@ -14,13 +13,9 @@ import { downloadOf } from "../../data/folders/venue-files.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { describedAs } from "../../model/respelt-descriptions.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import {
-  fundingBeside,
-  fundingOf,
-  fundingOptionsOf,
-  joinedFunding,
-  openFundingOf,
-} from "../funding/funding-by-symbol.ts";
+import { fundingOf, fundingOptionsOf, joinedFunding, openFundingOf } from "../funding/funding-by-symbol.ts";
+import { openRatesAtHand } from "../funding/rates-at-hand.ts";
+import { isKnownSpotExchange } from "../../data/recordings/recorded-venues.ts";
 import { chainContracts } from "../instruments/contract-chain.ts";
 import { symbolChoice } from "../inputs/typed-symbols.ts";
 import { namedAsWanted } from "../inputs/spellings.ts";
@@ -103,7 +98,11 @@ async function openVenue(
     termsOf: (symbol) => descriptionOf(describedAs(instruments, symbol), symbol, venue),
   };
   const paths = files.candles.filter((path) => downloadOf(path)?.isFunding !== true);
-  const { series: read, findings } = await openUniverse(paths, options);
+  const rates: GivenRates[] = files.candles
+    .filter((path) => !paths.includes(path))
+    .map((path) => ({ places: [path], symbol: undefined }));
+  const onRates = (found: GivenRates): void => void rates.push(found);
+  const { series: read, findings } = await openUniverse(paths, { ...options, onRates });
   if (!hasBooks && read.some(({ kind }) => kind !== "candles"))
     throw new UserError(
       `--data: a backtest by venue takes candles or order books, found trades at ${venue}: add --market queue if they have a book, or make candles with tradeswarm data resample`,
@@ -114,26 +113,16 @@ async function openVenue(
   findings.push(...choice.notes.map((note) => readingNote(note)));
 
   const ofRates = fundingOptionsOf(options, findings);
-  const rateFiles =
-    files.funding.length > 0 ? files.funding : downloadedRates([...files.candles, ...choice.files], symbols);
-  const funding =
-    rateFiles.length > 0
-      ? await openFundingOf(rateFiles, symbols, ofRates)
-      : await fundingBeside(choice, symbols, ofRates);
-  if (rateFiles.length > 0)
-    findings.push(
-      readingNote(`Funding is paid at the rates of ${namesText(rateFiles.map((file) => basename(file)))}.`),
-    );
-  if (funding === undefined && isNamedForContracts(venue))
-    findings.push(dataFinding("warning", `No funding is paid: give its rates with --funding ${venue}=FILE.`));
-  return { read, traded, findings, funding };
-}
-
-/** The funding rates of these symbols that lie beside their downloads. */
-function downloadedRates(files: readonly string[], symbols: readonly string[]): string[] {
-  const pairs = new Set(symbols.map((symbol) => pairKey(symbol)));
-  const downloads = files.flatMap((file) => downloadOf(file) ?? []).filter(({ symbol }) => pairs.has(pairKey(symbol)));
-  return [...new Set(downloads.map(({ fundingPath }) => fundingPath))].filter((path) => existsSync(path));
+  if (files.funding.length > 0) {
+    const funding = await openFundingOf(files.funding, symbols, ofRates);
+    const names = namesText(files.funding.map((file) => basename(file)));
+    findings.push(readingNote(`Funding is paid at the rates of ${names}.`));
+    return { read, traded, findings, funding };
+  }
+  if (options.paysNoFunding === true) return { read, traded, findings };
+  const data = { files: choice.files, rates, isOfContracts: isNamedForContracts(venue) };
+  const paying = isKnownSpotExchange(venue) ? [] : traded;
+  return { read, traded, findings, funding: await openRatesAtHand(paying, data, ofRates) };
 }
 
 /** In the order of the paths, and within a folder in that of the venues' names. */

@@ -38,7 +38,6 @@ import { type Check, pendingFinding } from "../../backtest/checks/check.ts";
 import { mayMeetDefaultLimits } from "../../backtest/checks/default-limits.ts";
 import { Interrupted } from "../../backtest/engine/interruption.ts";
 import { LUCK } from "../../backtest/luck/luck.ts";
-import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 import { backtestText, uncheckedLine } from "./backtest-text.ts";
 import { previousRunLine } from "./previous-run-line.ts";
@@ -84,7 +83,7 @@ export async function backtestCommand(
     const code = codeFiles(file);
     const loaded = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
     const marketModel = marketModelOf(options, { ...loaded, isSwarm: swarm !== undefined });
-    const settled = { ...withUsualFees(given, loaded, options.fee), marketModel };
+    const settled = { ...given, marketModel };
     const unadvised = { file, inputs: loaded, settings: settled };
     await using paying = new AsyncDisposableStack();
     const advice = paying.use(

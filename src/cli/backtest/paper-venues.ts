@@ -2,6 +2,7 @@
 import { type BacktestSettings, settingsAt } from "../../backtest/settings.ts";
 import type { ByVenue } from "../../backtest/venues/venue-options.ts";
 import { USUAL_EXCHANGES } from "../../connectors/connector.ts";
+import { feeRatesOf, usualTermsOf } from "../../connectors/usual-terms.ts";
 import { joinedPair, namesPerpetual, withoutPerpetualMark } from "../../core/symbol-spelling.ts";
 import { isKnownExchange } from "../../data/folders/venue-files.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
@@ -60,8 +61,8 @@ export function paperMarkets(
     symbol: [symbols.join(",")],
     cash: hasParts ? eachOf(places, ({ cash }) => cash) : given.cash && settings.cash,
     leverage: leverage === 1 ? undefined : leverage,
-    fee: hasFees ? oneOrEachOf(places, ({ fee }) => fee) : undefined,
-    makerFee: hasMakerFees ? oneOrEachOf(places, ({ fee, makerFee = fee }) => makerFee) : undefined,
+    fee: hasFees ? oneOrEachOf(places, (place) => ratesAt(place).taker) : undefined,
+    makerFee: hasMakerFees ? oneOrEachOf(places, (place) => ratesAt(place).maker) : undefined,
   };
   const isRenamed = markets.some(
     ({ symbol, venue }) =>
@@ -73,6 +74,10 @@ export function paperMarkets(
 /** A backtest's settings at one venue, and the exchange that stands for that venue. */
 interface Place extends BacktestSettings {
   readonly exchange: string;
+}
+
+function ratesAt(place: Place): ReturnType<typeof feeRatesOf> {
+  return feeRatesOf(place, usualTermsOf(place.exchange));
 }
 
 /** @param markets those of one account */

@@ -33,7 +33,6 @@ import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { fileOfList } from "../../runs/inputs/swarm-list.ts";
 import { memberLines } from "../../runs/report/results/member-panels.ts";
-import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { openAdvisers } from "./open-advisers.ts";
@@ -92,7 +91,7 @@ export async function sweepCommand(
   const loaded = await withConsole("stderr", () =>
     loadInputs(withBook, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
-  const settled = { ...withUsualFees(given, loaded, options.fee), marketModel: marketModelOf(options, loaded) };
+  const settled = { ...given, marketModel: marketModelOf(options, loaded) };
   const unadvised = { file, inputs: loaded, settings: settled };
   await using advice = await openAdvisers(unadvised, options, bar);
   const { inputs, settings } = advice ?? unadvised;

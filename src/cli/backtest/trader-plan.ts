@@ -134,7 +134,7 @@ export function entrantOf(read: ReadTrader, { inputs, settings, flags }: Arena):
   const { stamps } = modelCaveats([{ model: own.model.name, isStandIn: own.model.provider === "standIn", history }]);
   const account = [
     `${numberText(settings.cash)} ${currency}`,
-    `default fee ${rateText(settings.fee)}`,
+    settings.fee === undefined ? "each market's own fee" : `fee ${rateText(settings.fee)}`,
     ...limits.map((each) => each.join(" ")),
   ];
   const rows = Object.entries({

@@ -1,3 +1,4 @@
+import { BINANCE_ARCHIVE } from "../../data/download/archive-address.ts";
 import { Argument, Option, type Command } from "commander";
 import { addBacktestFlags, type BacktestFlags } from "../backtest/backtest-options.ts";
 import type { ResampleOptions } from "./data-command.ts";
@@ -125,7 +126,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
         .default("klines"),
     )
     .option("--with-perpetual", "also the perpetual's candles and funding rates, from binance or local")
-    .option("--base-url <url>", "the archive or a mirror of it", "https://data.binance.vision")
+    .option("--base-url <url>", "the archive or a mirror of it", BINANCE_ARCHIVE)
     .option("--cache <folder>", "where the downloaded zips are kept", "runs/downloads")
     .addOption(usedAs("outputFile", sharedOption("outFile", `${OUT}; or a folder, such as data/`)))
     .action(async (symbols: string[], options: DownloadOptions) =>

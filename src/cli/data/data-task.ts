@@ -16,7 +16,7 @@ import { checkOutputName } from "../shell/output-name.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { timeOption } from "../../data/time/time-option.ts";
-import { contractText } from "./contract-text.ts";
+import { contractText, listedText } from "./contract-text.ts";
 import { keptColumns } from "../../data/own/kept-columns.ts";
 import { furtherFault, furtherNames } from "../../data/own/further-values.ts";
 import { namesText } from "../../core/names-text.ts";
@@ -143,6 +143,9 @@ export function factsText(facts: BarFacts): string {
       ? []
       : [["tick, lot", `${facts.tick}, ${facts.lot}${facts.hasVolume ? "" : " (no volumes)"}`]]),
     ...(facts.contract === undefined ? [] : [["contract", contractText(facts.contract)]]),
+    ...(facts.listed?.exchange === undefined || kind === "funding"
+      ? []
+      : [["exchange", printable(listedText(facts.listed))]]),
     ...(timeZone === undefined ? [] : [["time zone", printable(timeZone)]]),
     ...(actions.length === 0 ? [] : [["to apply", `${splits}, ${dividends}`]]),
     ...(defects.length === 0 ? [["defects", "none"]] : []),

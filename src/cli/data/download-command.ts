@@ -9,6 +9,7 @@ import {
   addMissingDays,
   downloadArchive,
   findMultiple,
+  monthStart,
   NotInArchive,
   type ArchiveRequest,
 } from "../../data/download/binance-archive.ts";
@@ -21,18 +22,16 @@ import { isLocal } from "../../connectors/local.ts";
 import { nextStep, repeated } from "../shell/next-step.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import {
-  exchangeNamed,
-  quotesAt,
-  specOf,
-  symbolAt,
-  withOfflineHint,
-  type NamedExchange,
-} from "../trade/named-exchange.ts";
+import { exchangeNamed, specOf, symbolAt, withOfflineHint, type NamedExchange } from "../trade/named-exchange.ts";
 import { isStrategyFile } from "../trade/strategy-options.ts";
-import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
-import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
-import { openAllSeries } from "../../data/folders/universe.ts";
+import { dataTask, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
+import { writeCandles, writeFunding } from "./exchange-candles.ts";
+import { usualTermsOf } from "../../connectors/usual-terms.ts";
+import { BINANCE_ARCHIVE } from "../../data/download/archive-address.ts";
+import { ratesPathOf } from "../../data/folders/venue-files.ts";
+import type { ListedTerms } from "../../model/listed-terms.ts";
+import { termsAt } from "./download-terms.ts";
+import { storeDownload } from "./store-download.ts";
 
 const DEFINES_STRATEGY = /export const bars\b|export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
 const READS_BOOKS = /^export const books\b|^ +books = /m;
@@ -41,6 +40,8 @@ export type DownloadOptions = DataOptions &
   NamedExchange &
   Pick<ArchiveRequest, "baseUrl" | "market" | "kind" | "interval" | "cache"> & { readonly withPerpetual?: boolean };
 
+/** How long after its end a month may take to appear in the archive. */
+const ARCHIVE_DELAY_MS = 7 * DAY_MS;
 /** The archive has no list of its symbols. */
 const USUAL_SYMBOLS = "BTC ETH BNB SOL XRP ADA DOGE TRX LINK AVAX DOT LTC BCH XLM SHIB UNI ATOM NEAR"
   .split(" ")
@@ -69,17 +70,22 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
     const ending = `${isArchive ? part.market : part.exchange}-${part.kind === "klines" ? part.interval : part.kind}.parquet`;
     return symbols.map((symbol) => ({ ...part, symbol, out: isFolder ? join(out, `${symbol}-${ending}`) : out }));
   });
-  if (!isArchive) await quotesAt(options, symbols);
-  if (isLocal(options)) for (const download of downloads) await checkNotReal(download.out);
+  const termsByPart = new Map<string, ReadonlyMap<string, ListedTerms>>();
+  for (const part of isArchive ? [] : parts)
+    termsByPart.set(part.exchange, await termsAt(part, symbols).catch(throwWithOfflineHint));
   makeFolder(dirname(downloads[0].out));
   return dataTask(options, async (task) => {
     const answers: DataAnswer[] = [];
-    for (const download of downloads)
-      answers.push(
-        await (isArchive ? fromArchive : fromExchange)(download, task).catch((error: unknown) => {
-          throw withOfflineHint(error);
-        }),
-      );
+    for (const download of downloads) {
+      const listed = termsByPart.get(download.exchange)?.get(download.symbol) ?? (await termsBesideArchive(download));
+      const source = isArchive ? fromArchive : fromExchange;
+      const prices = await source({ ...download, listed }, task).catch(throwWithOfflineHint);
+      const hasRates = listed.isPerpetual === true && download.kind !== "fundingRate";
+      const rates = hasRates ? await ratesOf({ ...download, listed }, source, task) : undefined;
+      if (rates === undefined) answers.push(prices);
+      else if (withPerpetual) answers.push(prices, rates);
+      else answers.push({ json: { ...prices.json, funding: rates.json }, text: `${prices.text}\n${rates.text}` });
+    }
     const paths = downloads.filter(({ kind }) => kind !== "fundingRate").map((download) => download.out);
     const next = paths.length === 0 || options.quiet === true ? [] : [stepAfter(paths, withPerpetual)];
     return {
@@ -89,18 +95,52 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
   });
 }
 
-type Download = DownloadOptions & Record<"symbol" | "out", string>;
-
-/** Made-up prices must not take the place of real ones. @throws {UserError} */
-async function checkNotReal(path: string): Promise<void> {
-  const present = existsSync(path) ? await openAllSeries([path], {}, []).catch(() => []) : [];
-  if (present.some(({ madeUp }) => madeUp === undefined))
-    throw new UserError(
-      `${path} holds data that is not marked as made up, and --exchange local would replace it: choose another --out, or delete the file`,
-    );
+function throwWithOfflineHint(error: unknown): never {
+  throw withOfflineHint(error);
 }
 
-/** The coin's candles, the perpetual's, and its funding rates. @throws {UserError} */
+type Download = DownloadOptions & Record<"symbol" | "out", string> & { readonly listed: ListedTerms };
+
+/**
+ * The archive has no terms, so Binance is asked, unless the user reads a mirror. It answers neither in every country nor about
+ * delisted symbols, and its usual terms then stand in.
+ */
+async function termsBesideArchive({ market, symbol, baseUrl, kind }: Omit<Download, "listed">): Promise<ListedTerms> {
+  // A dated future's name ends in its last day.
+  const isPerpetual = market !== "spot" && !/_\d{6}$/.test(symbol);
+  if (market === "coinm") return { isPerpetual };
+  const exchange = market === "spot" ? "binance" : "binance-usdm";
+  const usual = { exchange, ...usualTermsOf(exchange, /USD[TC]$/.exec(symbol)?.[0]) };
+  if (baseUrl !== BINANCE_ARCHIVE || kind === "fundingRate") return { ...usual, isPerpetual };
+  const listing = await termsAt({ exchange }, [symbol]).catch(undefinedIfRefused);
+  return { ...usual, ...listing?.get(symbol), isPerpetual };
+}
+
+/** The prices are stored by now, so rates that cannot be had fail nothing. A backtest then says what they might have cost. */
+async function ratesOf(prices: Download, source: typeof fromArchive, task: DataTask): Promise<DataAnswer> {
+  const download: Download = { ...prices, kind: "fundingRate", out: ratesPathOf(prices.out) };
+  const attempt = (read: typeof source, own: Download, reading = task.reading): Promise<DataAnswer> =>
+    read(own, { ...task, reading }).catch((error: unknown) => {
+      if (!(error instanceof UserError)) throw error;
+      return { json: { error: error.message }, text: `no funding rates were added: ${error.message}` };
+    });
+  const answer = await attempt(source, download);
+  // The archive has a month's rates only after its end.
+  const monthMs = monthStart(Date.now() - ARCHIVE_DELAY_MS, 0);
+  const { fromMs = 0, toMs = Infinity } = task.reading;
+  if (source !== fromArchive || prices.market !== "usdm" || prices.baseUrl !== BINANCE_ARCHIVE || toMs <= monthMs)
+    return answer;
+  const ofExchange = { ...download, exchange: "binance-usdm", interval: "1h" };
+  const latest = await attempt(fromExchange, ofExchange, { ...task.reading, fromMs: Math.max(fromMs, monthMs) });
+  return { json: { ...answer.json, ...latest.json }, text: `${answer.text}\n${latest.text}` };
+}
+
+function undefinedIfRefused(error: unknown): undefined {
+  if (!(error instanceof UserError)) throw error;
+  return undefined;
+}
+
+/** The coin and its perpetual. @throws {UserError} */
 function partsOfCarry(spot: DownloadOptions): DownloadOptions[] {
   const { exchange, address, market, kind } = spot;
   if (!/^(?:binance|binance-spot|local)$/.test(exchange))
@@ -112,7 +152,7 @@ function partsOfCarry(spot: DownloadOptions): DownloadOptions[] {
     exchange: isLocal(spot) ? "local-usdm" : "binance-usdm",
     market: "usdm",
   };
-  return [spot, perpetual, { ...perpetual, kind: "fundingRate" }];
+  return [spot, perpetual];
 }
 
 async function fromArchive(options: Download, task: DataTask): Promise<DataAnswer> {
@@ -136,7 +176,11 @@ async function fromArchive(options: Download, task: DataTask): Promise<DataAnswe
   const bars = added.length === 0 ? asFound : await read();
   // The archive always comes in many files, so their names tell nothing.
   const assumptions = bars.assumptions.filter((sentence) => !sentence.startsWith(JOINED_FILES));
-  const { json, text } = await saveBars({ ...bars, assumptions }, options.out, task);
+  const { json, text } = await storeDownload(
+    bars,
+    { path: options.out, known: { assumptions, listed: options.listed } },
+    task,
+  );
   const { paths, missing, downloaded } = files;
   const cached = paths.length - downloaded;
   const lines = [
@@ -154,7 +198,7 @@ async function otherUnitError(request: ArchiveRequest): Promise<UserError | unde
   const { symbol, coins } = found;
   return new UserError(
     `the archive has no perpetual ${request.symbol}. It has ${symbol}, whose prices and quantities are for ${coins.toLocaleString("en-US")} coins: ` +
-      `download ${symbol} with --market usdm, and once more with --kind fundingRate added`,
+      `download ${symbol} with --market usdm`,
   );
 }
 
@@ -176,10 +220,10 @@ async function fromExchange(options: Download, task: DataTask): Promise<DataAnsw
   const folder = mkdtempSync(join(cache, "candles-"));
   try {
     const file = join(folder, `${symbol}.csv`);
-    if (options.kind === "fundingRate") writeMadeUpFunding(file, span);
-    else await writeCandles(specOf(options, [symbol]), span, { ...task, file });
+    const write = options.kind === "fundingRate" ? writeFunding : writeCandles;
+    await write(specOf(options, [symbol]), span, { ...task, file });
     const bars = await openSeries([file], { signal: task.signal, symbol });
-    const { json, text } = await saveBars(bars, options.out, task);
+    const { json, text } = await storeDownload(bars, { path: options.out, known: { listed: options.listed } }, task);
     if (options.kind === "fundingRate") return { json, text };
     const notes = [
       ...(isLocal(options) ? ["these prices are made up: a result on them says nothing about a real market"] : []),

@@ -15,6 +15,7 @@ import { MADE_UP_COLUMN, type MadeUp } from "../../data/samples/made-up.ts";
 
 /** Between two looks at Ctrl-C. */
 const CANDLES_AT_ONCE = 3_000;
+const RATES_AT_ONCE_MS = 90 * DAY_MS;
 const RETRY_DELAYS_MS = [1_000, 5_000];
 /** When a made-up coin has its opening price. It is fixed, so that all downloads agree. */
 const ANCHOR_MS = Date.UTC(2026, 0);
@@ -29,19 +30,8 @@ export async function writeCandles(
 ): Promise<void> {
   const [{ symbol }] = spec.instruments;
   const exchange = isLocal(spec) ? { candles: madeUpCandles } : await openAnyExchange(spec);
-  const read = async (part: CandleSpan, failures = 0): Promise<readonly ExchangeCandle[]> => {
-    try {
-      return (await exchange.candles?.(symbol, part)) ?? [];
-    } catch (error) {
-      if (!(error instanceof ConnectorError)) throw error;
-      if (error.outcome === "refused" || failures === RETRY_DELAYS_MS.length)
-        throw new UserError(`${spec.exchange}: ${symbol} from ${timeText(part.fromMs)}: ${printable(error.message)}`, {
-          exitCode: error.outcome === "refused" ? ExitCode.usage : ExitCode.failed,
-        });
-      await sleep(Math.max(error.retryAfterMs, RETRY_DELAYS_MS[failures]), undefined, { signal });
-      return read(part, failures + 1);
-    }
-  };
+  const read = async (part: CandleSpan): Promise<readonly ExchangeCandle[]> =>
+    (await patiently(async () => exchange.candles?.(symbol, part), { spec, fromMs: part.fromMs, signal })) ?? [];
   const origin: MadeUp[] = isLocal(spec) ? ["random walk"] : [];
   writeFileSync(file, `time,symbol,open,high,low,close,volume${isLocal(spec) ? `,${MADE_UP_COLUMN}` : ""}\n`);
   let count = 0;
@@ -67,7 +57,51 @@ export async function writeCandles(
   if (count === 0) throw new UserError(`${spec.exchange} has no candles of ${symbol} in this period`);
 }
 
-export function writeMadeUpFunding(file: string, { fromMs, toMs }: CandleSpan): void {
+/** Writes the funding rates of a spec's one symbol as CSV. @throws {UserError} if there are none, or the exchange keeps failing */
+export async function writeFunding(
+  spec: ExchangeSpec,
+  span: CandleSpan,
+  { file, bar, signal }: DataTask & { readonly file: string },
+): Promise<void> {
+  if (isLocal(spec)) return writeMadeUpFunding(file, span);
+  const [{ symbol }] = spec.instruments;
+  const { fundingRates } = await openAnyExchange(spec);
+  const rows: string[] = [];
+  for (let { fromMs } = span; fromMs < span.toMs; fromMs += RATES_AT_ONCE_MS) {
+    await sleep(0, undefined, { signal });
+    bar.update((fromMs - span.fromMs) / (span.toMs - span.fromMs), `downloading the funding rates of ${symbol}`);
+    const lastMs = Math.min(span.toMs, fromMs + RATES_AT_ONCE_MS) - 1;
+    const paid = await patiently(async () => fundingRates?.(symbol, fromMs, lastMs), { spec, fromMs, signal });
+    for (const { timeMs, rate } of paid ?? []) rows.push(`${new Date(timeMs).toISOString()},${rate}\n`);
+  }
+  if (rows.length === 0) throw new UserError(`${spec.exchange} has no funding rates of ${symbol} in this period`);
+  return writeFileSync(file, `time,funding_rate\n${[...new Set(rows)].join("")}`);
+}
+
+interface Reading {
+  readonly spec: ExchangeSpec;
+  readonly fromMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** @throws {UserError} if the exchange refuses, or keeps failing */
+async function patiently<Rows>(read: () => Promise<Rows>, { spec, fromMs, signal }: Reading): Promise<Rows> {
+  for (let failures = 0; ; failures++) {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof ConnectorError)) throw error;
+      const place = `${spec.exchange}: ${spec.instruments[0].symbol} from ${timeText(fromMs)}`;
+      if (error.outcome === "refused" || failures === RETRY_DELAYS_MS.length)
+        throw new UserError(`${place}: ${printable(error.message)}`, {
+          exitCode: error.outcome === "refused" ? ExitCode.usage : ExitCode.failed,
+        });
+      await sleep(Math.max(error.retryAfterMs, RETRY_DELAYS_MS[failures]), undefined, { signal });
+    }
+  }
+}
+
+function writeMadeUpFunding(file: string, { fromMs, toMs }: CandleSpan): void {
   const { everyMs, mean, swing, cycleMs } = FUNDING;
   const rows = [`time,funding_rate,${MADE_UP_COLUMN}`];
   for (let timeMs = startOfBar(fromMs, everyMs); timeMs < toMs; timeMs += everyMs) {

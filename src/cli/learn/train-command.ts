@@ -1,3 +1,4 @@
+import { takerCostOf } from "../../backtest/instruments/bar-market.ts";
 import { hash } from "node:crypto";
 import { resolve } from "node:path";
 import { timeText } from "../../data/time/bar-time.ts";
@@ -71,7 +72,7 @@ export async function trainCommand(
   if (outside !== undefined) checkFit(outside.predictor, names, outside.path);
   if (rows.samples.length > 200_000) terminal.log(`Training on ${rows.samples.length} rows.`);
   const { sha256: dataSha256 } = data;
-  const fees = 2 * (settings.fee + settings.slippage);
+  const fees = 2 * takerCostOf(data.bars, settings);
   const { report, split, card, file } = trainModel(rows, {
     kind,
     penalty,

@@ -109,7 +109,7 @@ export const PLAN_OPTIONS = {
   },
   fee: {
     flags: "--fee <rate>",
-    help: "fee on each fill, such as 0.05% or 5bp; binance=5bp at one venue (default: 0.1%; with books at binance-usdm 5bp, and 2bp for makers)",
+    help: "fee on each fill, such as 0.05% or 5bp; binance=5bp at one venue (default: that of the data's exchange, else 0.1%)",
     helpAt: {
       stress: "fee on each fill, such as 0.05% or 5bp (default: 0.1%, or the twin's)",
       run: DESK_FEE,
@@ -120,7 +120,7 @@ export const PLAN_OPTIONS = {
   },
   makerFee: {
     flags: "--maker-fee <rate>",
-    help: "fee for resting orders, negative for a rebate; binance=2bp at one venue (default: --fee)",
+    help: "fee for resting orders, negative for a rebate; binance=2bp at one venue (default: --fee, else the market's)",
     commands: ["backtest", ...SIMULATED, "paper"],
     ...perVenue(rate(-1, 10), percentText),
   },

@@ -1,6 +1,6 @@
 // The market in which a desk plays a recording without a scenario.
 import { existsSync } from "node:fs";
-import { USUAL_FEES_BY_EXCHANGE } from "../../backtest/books/usual-fees.ts";
+import { usualTermsOf } from "../../connectors/usual-terms.ts";
 import { bookFilesAt, type BookFile } from "../../backtest/books/open-books.ts";
 import { chunksOf, unixMsOf } from "../../backtest/books/recorded-book.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
@@ -16,14 +16,13 @@ import type { DatasetHeader } from "../../store/columnar/dataset-header.ts";
 import { RowKind } from "../../store/columnar/recording-chunk.ts";
 import { inferredDescription } from "../../world/scenario/described-instruments.ts";
 import { venueOf } from "./exchange-listings.ts";
-import { feesOf } from "./strategy-scenario.ts";
+import { venueFeesOf } from "./strategy-scenario.ts";
 import type { MarketFile } from "./market-scenario.ts";
 import { layersFor, scenarioOfFields } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 
 /** One way: half of a backtest's round trip. */
 const DELAY = "5ms";
-const USUAL_FEE = 0.001;
 const PRICED_ROWS: readonly number[] = [RowKind.trade, RowKind.orderExecute];
 
 /**
@@ -40,8 +39,8 @@ export function recordedMarket(data: string, flags: StrategyFlags): MarketFile {
   const layers = [...ownLayers, ...(layersFor(flags, [symbol]) ?? [])];
   const { base, currency } = inferredDescription(layers, symbol);
   const { tick = bookTick, lot = header.instrument.lot } = descriptionOf(layers, symbol);
-  const usual = USUAL_FEES_BY_EXCHANGE.get(exchange);
-  const fees = feesOf({ fee: Number(usual?.takerFee ?? USUAL_FEE), makerFee: Number(usual?.makerFee ?? USUAL_FEE) });
+  const fees = venueFeesOf({}, exchange);
+  const minNotional = header.source.isMadeUp === true ? undefined : usualTermsOf(exchange, currency).minNotional;
 
   const { receiveTimeMin = 0, receiveTimeMax = 0 } = readDatasetSummary(path).footer.times ?? {};
   const startMs = unixMsOf(BigInt(header.startUnixNs), receiveTimeMin);
@@ -54,7 +53,9 @@ export function recordedMarket(data: string, flags: StrategyFlags): MarketFile {
     venues: [
       {
         name: venueOf(exchange),
-        instruments: [{ symbol, base, quote: currency, tick, lot, referencePrice: firstPriceOf(book, String(tick)) }],
+        instruments: [
+          { symbol, base, quote: currency, tick, lot, minNotional, referencePrice: firstPriceOf(book, String(tick)) },
+        ],
         fees,
       },
     ],

@@ -1,4 +1,5 @@
 import { DAY_MS, HOUR_MS, intervalText, isInMonths } from "../../core/bar-interval.ts";
+import { feeRatesOf, type StatedFees, usualTermsOf } from "../../connectors/usual-terms.ts";
 import { UserError } from "../../core/errors.ts";
 import { practiceInstrument, practiceMarket } from "../../world/scenario/practice-market.ts";
 import type { NamedExchange } from "./named-exchange.ts";
@@ -135,7 +136,7 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
   });
   const venues = market.venues.map((venue, at) => ({
     ...venue,
-    fees: { makerBps: 10, takerBps: 10, ...feesOf(flagsAt(flags, listings[at].exchange)) },
+    fees: venueFeesOf(flagsAt(flags, listings[at].exchange), listings[at].exchange),
   }));
   const instruments = symbols.map((symbol) => practiceInstrument(symbol, layers, symbols));
   const credit = instruments.map(({ base, referencePrice }) => [base, Math.ceil(1e7 / referencePrice)] as const);
@@ -177,19 +178,25 @@ function dateFor({ symbols, layers = [] }: StrategyFile, latestMs: number): stri
 }
 
 /** The fields of a venue's fees that `--fee` and `--maker-fee` replace. */
-export function feesOf({ fee, makerFee = fee }: StrategyFlags): { makerBps?: number; takerBps?: number } {
+export function feesOf({ fee, makerFee = fee }: StatedFees): { makerBps?: number; takerBps?: number } {
   return {
     ...(makerFee !== undefined && { makerBps: Math.round(makerFee * 1e6) / 100 }),
     ...(fee !== undefined && { takerBps: Math.round(fee * 1e6) / 100 }),
   };
 }
 
-/** A venue's fees replace both of the exchange's rates, so a maker's alone would let takers trade for free. */
+/** Both rates of a venue: the stated ones, and the usual ones of its exchange for the rest. */
+export function venueFeesOf(stated: StatedFees, exchange: string | undefined): ReturnType<typeof feesOf> {
+  const { taker, maker } = feeRatesOf(stated, usualTermsOf(exchange));
+  return feesOf({ fee: taker, makerFee: maker });
+}
+
+/** Undefined leaves both rates to the exchange's listing. A venue's fees replace both, so the taker's must be known. */
 function paperFeesOf(flags: StrategyFlags): ReturnType<typeof feesOf> | undefined {
-  if (flags.fee !== undefined) return feesOf(flags);
-  if (flags.makerFee !== undefined)
-    throw new UserError("--maker-fee needs --fee, the rate of orders that trade at once");
-  return undefined;
+  if ((flags.fee ?? flags.makerFee) === undefined) return undefined;
+  if ((flags.fee ?? usualTermsOf(flags.exchange).takerFee) === undefined)
+    throw new UserError(`--maker-fee needs --fee at ${flags.exchange}, the rate of orders that trade at once`);
+  return venueFeesOf(flags, flags.exchange);
 }
 
 interface Surroundings {

@@ -6,12 +6,13 @@ import type { CandleSpan, ExchangeCandle, ExchangeSpec, InstrumentFilters } from
 import { finishedCandles, type CandleRow } from "../candle-pages.ts";
 import { productRow } from "./answers.ts";
 import type { CoinbaseRest } from "./rest.ts";
+import { USUAL_FEES } from "../usual-terms.ts";
 
 const GRANULARITIES_MS = [DAY_MS, 21_600_000, 3_600_000, 900_000, 300_000, 60_000];
 const number = amount.transform(Number);
 const PAGE_CANDLES = 300;
 /** The lowest tier's. */
-const USUAL_FEES = { makerFee: "0.004", takerFee: "0.006", feesAssumedFrom: "tradeswarm's table of 2026-12" };
+const ASSUMED_FEES = { ...USUAL_FEES.coinbase, feesAssumedFrom: "tradeswarm's table of 2026-12" };
 
 /** Coinbase's name for a symbol that is written BTC-USD, BTC/USD or BTCUSD. */
 export function productIdOf({ instruments }: ExchangeSpec, symbol: string): string {
@@ -24,7 +25,7 @@ export async function readFilters(rest: CoinbaseRest, spec: ExchangeSpec): Promi
   const listed: InstrumentFilters[] = [];
   for (const { symbol } of spec.instruments) {
     const product = await rest.send({ path: `/products/${productIdOf(spec, symbol)}` }, productRow.optional());
-    if (product) listed.push({ symbol, ...product, ...USUAL_FEES, stops: "alone" });
+    if (product) listed.push({ symbol, ...product, ...ASSUMED_FEES, stops: "alone" });
   }
   return listed;
 }

@@ -160,7 +160,7 @@ function archivePath({ market, kind, symbol, interval }: ArchiveRequest, period:
     : `${folder}/${symbol}-${kind}-${period}.zip`;
 }
 
-function monthStart(ms: number, monthsLater: number): number {
+export function monthStart(ms: number, monthsLater: number): number {
   return Date.UTC(new Date(ms).getUTCFullYear(), new Date(ms).getUTCMonth() + monthsLater);
 }
 

@@ -1,6 +1,6 @@
 // The venue of a file of market data, as the user states it or as `data download` has named the file.
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, join, parse } from "node:path";
 import { USUAL_EXCHANGES } from "../../connectors/connector.ts";
 
 const AT_VENUE = /^([a-z][\w-]*)=(.+)$/is;
@@ -15,8 +15,6 @@ export interface Download {
   readonly symbol: string;
   readonly venue: string;
   readonly isFunding: boolean;
-  /** Where its funding rates are, if those were downloaded too. */
-  readonly fundingPath: string;
 }
 
 /** Parts `binance=spot.csv`. A path that exists, such as `year=2024`, names no venue. */
@@ -42,6 +40,12 @@ export function downloadOf(path: string): Download | undefined {
   const [, symbol, written, content] = parts;
   const venue = OTHER_NAMES.get(written) ?? written;
   if (!isKnownExchange(venue)) return undefined;
-  const fundingPath = join(dirname(path), `${symbol}-${written}-fundingRate.parquet`);
-  return { symbol, venue, isFunding: content === "fundingRate", fundingPath };
+  return { symbol, venue, isFunding: content === "fundingRate" };
+}
+
+/** Where a download puts the funding rates that belong to a file of prices. */
+export function ratesPathOf(path: string): string {
+  const { dir, name, ext } = parse(path);
+  const stem = downloadOf(path) === undefined ? name : name.replace(/-[^-]+$/, "");
+  return join(dir, `${stem}-fundingRate${ext}`);
 }

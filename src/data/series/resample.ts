@@ -133,6 +133,7 @@ export function resample(bars: Bars, options: Resampling): SpooledBars {
       hasClosesOnly,
       ...(bars.madeUp !== undefined && { madeUp: bars.madeUp }),
       holidays,
+      ...(bars.listed && { listed: bars.listed }),
       ...(bars.contract && { contract: bars.contract }),
     },
   });

@@ -5,6 +5,7 @@ import type { BarFacts } from "../bar-types.ts";
 import { sqlPath, sqlText } from "../formats/database.ts";
 import { DEFECT_KINDS } from "../checks/defects.ts";
 import { contractTermsSchema } from "../../model/contract-terms.ts";
+import { listedTermsSchema } from "../../model/listed-terms.ts";
 import { MADE_UP_KINDS } from "../samples/made-up.ts";
 
 const KEY = "tradeswarm";
@@ -29,6 +30,7 @@ const factsSchema = z.object({
   hasClosesOnly: z.boolean().optional(),
   madeUp: z.enum(MADE_UP_KINDS).optional(),
   contract: contractTermsSchema.optional(),
+  listed: listedTermsSchema.optional(),
 });
 
 /** The option of COPY that keeps facts in a Parquet footer, so that an import does not hide what it repaired. */

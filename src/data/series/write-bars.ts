@@ -1,10 +1,12 @@
+import { rmSync, writeFileSync } from "node:fs";
 import { extname } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 import type { DuckDBConnection } from "@duckdb/node-api";
 
-import type { BarOptions, Bars } from "../bar-types.ts";
+import type { BarFacts, BarOptions, Bars } from "../bar-types.ts";
 import { copyTo, sqlName, sqlText, withDatabase } from "../formats/database.ts";
+import { termsPathOf } from "./listed-facts.ts";
 import { factsOption } from "./stored-facts.ts";
 import { MADE_UP_COLUMN } from "../samples/made-up.ts";
 
@@ -36,10 +38,20 @@ interface WriteOptions extends BarOptions {
 }
 
 export function writeBars(bars: Bars, path: string, options: WriteOptions = {}): Promise<void> {
-  const format = formatOf(path) === PARQUET ? `${PARQUET}, ${factsOption(bars)}` : formatOf(path);
   return withDatabase(async (connection) =>
-    copyTo(connection, { query: await loadBars(connection, bars, options), path, format }),
+    writeTable(connection, { query: await loadBars(connection, bars, options), path, facts: bars }),
   );
+}
+
+/** Parquet keeps the facts in its footer. Another format keeps the exchange's terms in a small file beside it. */
+export async function writeTable(
+  connection: DuckDBConnection,
+  { query, path, facts }: { readonly query: string; readonly path: string; readonly facts: BarFacts },
+): Promise<void> {
+  const hasFooter = formatOf(path) === PARQUET;
+  await copyTo(connection, { query, path, format: hasFooter ? `${PARQUET}, ${factsOption(facts)}` : formatOf(path) });
+  if (hasFooter || facts.listed?.exchange === undefined) rmSync(termsPathOf(path), { force: true });
+  else writeFileSync(termsPathOf(path), `${JSON.stringify(facts.listed)}\n`);
 }
 
 /** Copies bars into the database. @returns the query that gives them with their public columns */

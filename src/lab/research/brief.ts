@@ -68,7 +68,7 @@ function dataText({ training, columns, plan: { settings } }: Search): string {
     return `${bars.symbol}: ${terms.kind}, ${bars.count} bars of ${intervalText(bars.intervalMs)}, lot ${terms.lot}, multiplier ${terms.multiplier ?? 1}, fees: ${fees.flat().join(" ") || "none"}`;
   });
   const more = training.length > rows.length ? [`and ${training.length - rows.length} more instruments`] : [];
-  const account = `Cash ${settings.cash}, leverage up to ${settings.leverage}, slippage ${settings.slippage}. Rates are fractions.`;
+  const account = `Cash ${settings.cash}, leverage up to ${settings.leverage}, slippage ${settings.slippage ?? 0}. Rates are fractions.`;
   return [account, ...rows, ...more, ...columnLines(training, columns.names)].join("\n");
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { dailyRecord, fillOn, fillsFor } from "../../testing/track-records.ts";
+import { dailyRecord, fillsFor } from "../../testing/track-records.ts";
 import { modelCaveats } from "./findings/models.ts";
 import { headlineFigures } from "./headline-figures.ts";
 import { profitFactor } from "./statistics/profit-factor.ts";
@@ -57,7 +57,6 @@ test.each<[string, string, TrackRecord]>([
   ["note", "-9.1% without fees and -10.9% with doubled fees", dailyRecord([100, 90], FILLS.slice(0, 1))],
   ["warning", "reaching 95% would take", growing(1)],
   ["warning", "suspiciously high", growing(20)],
-  ["note", "1 short trade paid neither", dailyRecord([100, 101], [fillOn(0, -1, 10)])],
 ])("a finding of severity %s says: %s", (severity, text, record) => {
   expect(resultsOf(record).findings.find(({ sentence }) => sentence.includes(text))?.severity).toBe(severity);
 });

@@ -9,14 +9,7 @@ import {
   checkTiming,
   checkTrials,
 } from "./findings/luck.ts";
-import {
-  checkBenchmark,
-  checkBestDays,
-  checkBestTrades,
-  checkBorrowing,
-  checkFees,
-  checkProfit,
-} from "./findings/profit.ts";
+import { checkBenchmark, checkBestDays, checkBestTrades, checkFees, checkProfit } from "./findings/profit.ts";
 import { type MemberResult, membersOf } from "./member-results.ts";
 import { dailyReturns, performanceOf, periodsPerYear, excessReturns } from "./performance.ts";
 import { portfolioOf, type PortfolioResults } from "./portfolio-results.ts";
@@ -68,7 +61,6 @@ const CHECKS: Readonly<Record<string, (evidence: Evidence) => Outcome>> = {
   "best days": checkBestDays,
   fees: checkFees,
   timing: checkTiming,
-  borrowing: checkBorrowing,
   benchmark: checkBenchmark,
 };
 

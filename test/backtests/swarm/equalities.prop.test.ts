@@ -17,14 +17,22 @@ const SEEDS = Array.from({ length: extent({ quick: 8, suite: 30, soak: 1_500 }) 
 test.each(SEEDS)("without connections a member trades and sees what it would alone, seed %i", (seed) => {
   for (const limits of [{}, IN_STEP]) {
     const together = randomSwarm(seed);
-    const record = runBacktest({ ...together.options, limits, agent: swarm(together.members) });
+    const record = runBacktest({ ...together.options, volumeShare: 0, limits, agent: swarm(together.members) });
     const apart = randomSwarm(seed);
     let profit = 0;
     for (const track of record.members ?? []) {
       const { create, seen, intervalMs, symbols } = apart.members[track.name];
       const untraded = apart.symbols.filter((symbol) => symbols?.includes(symbol) === false);
       const cash = track.startingCash;
-      const alone = runBacktest({ ...apart.options, agent: create, name: track.name, cash, intervalMs, untraded });
+      const alone = runBacktest({
+        ...apart.options,
+        volumeShare: 0,
+        agent: create,
+        name: track.name,
+        cash,
+        intervalMs,
+        untraded,
+      });
       expect(record.fills.filter(({ agent }) => track.agents.includes(agent))).toEqual(alone.fills);
       expect(together.members[track.name].seen()).toBe(seen());
       // The last point of a member that ends earlier lies within one of the swarm's days.
@@ -159,4 +167,25 @@ test.each(SEEDS)("reading a column equals computing it inline, whichever name co
   expect(runBacktest({ agent, name: "reader", cash: 5_000, bars, others, openColumn }).fills).toEqual(fills);
   for (const name of ["early", "zlate"])
     for (const limits of [{}, IN_STEP]) expect(fillsOf(name, false, limits)).toEqual(fills);
+});
+
+/** These close a position whatever the volume. */
+const FORCED_EXITS = new Set(["liquidation", "marginCall", "delisting", "expiry", "universe", "roll", "split"]);
+
+test.each(SEEDS)("together the members fill no more than the share of each candle, seed %i", (seed) => {
+  for (const limits of [{}, IN_STEP]) {
+    const { options, members } = randomSwarm(seed);
+    const volumeShare = 0.01;
+    const { fills } = runBacktest({ ...options, volumeShare, limits, agent: swarm(members) });
+    const ordered = fills.filter(({ exit }) => !FORCED_EXITS.has(exit ?? ""));
+    for (const bars of [options.bars, ...(options.others ?? [])]) {
+      const own = ordered.filter(({ instrument }) => instrument === bars.symbol);
+      for (const { openMs, volume } of bars.chunks())
+        for (const [row, fromMs] of openMs.entries()) {
+          const toMs = Math.min(fromMs + bars.intervalMs, openMs.at(row + 1) ?? Infinity);
+          const qty = own.reduce((sum, fill) => sum + (fill.timeMs >= fromMs && fill.timeMs < toMs ? fill.qty : 0), 0);
+          if (volume[row] > 0) expect(qty).toBeLessThanOrEqual(volumeShare * volume[row] + 1e-6);
+        }
+    }
+  }
 });

@@ -141,15 +141,16 @@ test.each(SEEDS)("one funded member equals its strategy alone, and sees the same
   expect(resultOf(true)).toEqual(resultOf(false));
 });
 
-test.each(SEEDS)("the members' names change nothing, seed %i", (seed) => {
+test.each(SEEDS)("the members' names change nothing while volume is not scarce, seed %i", (seed) => {
   const resultsOf = (names: readonly string[]) => {
     const { options, members } = randomSwarm(seed, { isSeeded: true });
     const equals = Object.values(members).map((member) => ({ ...member, weight: 1 }));
     const agent = swarm(Object.fromEntries(equals.map((member, at) => [names[at], member])));
-    const record = runBacktest({ ...options, cash: 90_000, agent, marketModel: lawOf(seed) });
+    const record = runBacktest({ ...options, cash: 90_000, volumeShare: 0, agent, marketModel: lawOf(seed) });
     return names.map((name) => {
       const { profit, impact, impactOfOthers } = record.members?.find((track) => track.name === name) ?? {};
-      return { profit, impact, impactOfOthers, prices: pricesOf(record, name) };
+      // It is summed over the markets, in the order in which the members name them.
+      return { profit, impact, impactOfOthers: impactOfOthers?.toFixed(6), prices: pricesOf(record, name) };
     });
   };
   expect(resultsOf(["c", "a", "b"])).toEqual(resultsOf(["a", "b", "c"]));

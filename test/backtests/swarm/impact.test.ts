@@ -34,7 +34,7 @@ const trade =
     agent[qty > 0 ? "buy" : "sell"](market, { qty: Math.abs(qty), ...rest });
 
 function run(members: Parameters<typeof swarm>[0], options: Partial<BacktestOptions> = {}) {
-  const account = { tick: "1", lot: "1", fee: 0, cash: 1e12, marketModel: LAWS["square root"] };
+  const account = { tick: "1", lot: "1", fee: 0, slippage: 0, cash: 1e12, marketModel: LAWS["square root"] };
   const record = runBacktest({ agent: swarm(members), bars: DAYS, ...account, ...options });
   return { ...record, moves: record.fills.map(({ price }) => price - PRICE) };
 }

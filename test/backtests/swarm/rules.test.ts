@@ -26,7 +26,16 @@ const idle = () => acting({});
 const flat = (count: number, price = 100): Row[] => Array.from({ length: count }, () => price);
 
 function run(agent: BacktestOptions["agent"], rows: readonly Row[], options: Partial<BacktestOptions> = {}) {
-  const record = runBacktest({ agent, bars: barsOf(rows), tick: "1", lot: "1", fee: 0, cash: 2_000, ...options });
+  const record = runBacktest({
+    agent,
+    bars: barsOf(rows),
+    tick: "1",
+    lot: "1",
+    fee: 0,
+    slippage: 0,
+    cash: 2_000,
+    ...options,
+  });
   const fills = record.fills.map(({ timeMs, agent: name, side, qty, tag = "" }) =>
     `${timeMs / HOUR_MS} ${name} ${side} ${qty} ${tag}`.trim(),
   );
@@ -62,11 +71,18 @@ describe("budgets", () => {
     expect([members["a"].profit.at(-1), members["b"].profit.at(-1)]).toEqual([45, -55]);
   });
 
-  test("together they can take too much of a bar's volume", () => {
-    const rows = flat(3).map(() => [100, 100, 100, 100, 60]);
-    expect(run(swarm({ a: acting({ 1: buy(5) }), b: acting({ 1: buy(5) }) }), rows).said).toContain(
-      "Together the members filled more than 10% of the volume in 1 bar",
-    );
+  test.each([
+    ["one after the other", undefined],
+    ["in step", { everyMs: DAY_MS, rule: "fixed" } as const],
+  ])("members share a bar's volume when they are played %s", (_, rebalancing) => {
+    const rows = flat(5).map(() => [100, 100, 100, 100, 60]);
+    const { record } = run(swarm({ a: acting({ 1: buy(5) }), b: acting({ 1: buy(8) }) }, rebalancing), rows);
+    expect(record.fills.map(({ timeMs, agent, qty }) => `${timeMs / HOUR_MS} ${agent} ${qty}`)).toEqual([
+      "1 a 5",
+      "1 b 1",
+      "2 b 6",
+      "3 b 1",
+    ]);
   });
 });
 

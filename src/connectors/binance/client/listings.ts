@@ -4,7 +4,7 @@ import type { ExchangeOrderRequest, InstrumentFilters } from "../../connector.ts
 import type { symbolAnswer } from "./answers.ts";
 import { amountField, exchangeInfoAnswer } from "./answers.ts";
 import type { BinanceRest } from "./rest.ts";
-import { USUAL_FEES } from "../usual-fees.ts";
+import { USUAL_FEES } from "../../usual-terms.ts";
 
 export type BinanceMarket = "spot" | "usdm";
 
@@ -115,7 +115,10 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
       ...((hasMarketStops || hasLimitStops) && { stops: row.ocoAllowed ? "withTarget" : "alone" }),
       ...(row.status !== "TRADING" && { haltedAs: row.status }),
       ...(row.pointValue === undefined
-        ? { ...USUAL_FEES[market], feesAssumedFrom: "tradeswarm's table of 2026-12" }
+        ? {
+            ...USUAL_FEES[market === "spot" ? "binance" : "binance-usdm"],
+            feesAssumedFrom: "tradeswarm's table of 2026-12",
+          }
         : { multiplier: row.pointValue, feePerContract: row.feePerContract }),
     },
   };

@@ -28,7 +28,7 @@ const CHECKSUM_LEVELS = 10;
 const PAGE_ROWS = 50;
 const ORDERS_REMEMBERED = 10_000;
 /** Kraken's listing has no fees, and ccxt's own table has a third of these. */
-const USUAL_FEES = { makerFee: "0.004", takerFee: "0.008", feesAssumedFrom: "Kraken's first tier of 2026-08-15" };
+const ASSUMED_FEES = { ...USUAL_FEES.kraken, feesAssumedFrom: "Kraken's first tier of 2026-08-15" };
 
 interface Frame {
   readonly method?: string;
@@ -52,7 +52,7 @@ export const KRAKEN: Dialect = {
   filters({ info }) {
     const { tick_size: tick, status } = info as Params;
     return {
-      ...USUAL_FEES,
+      ...ASSUMED_FEES,
       stops: "alone",
       ...(typeof tick === "string" && { tick: decimalOf(tick) }),
       ...(status === "limit_only" && { haltedAs: undefined, stops: undefined }),
@@ -81,6 +81,7 @@ export const KRAKEN: Dialect = {
   },
   tradeIds: () => 1,
 };
+import { USUAL_FEES } from "../../usual-terms.ts";
 
 /** @returns undefined if a quantity has more digits than a float keeps, so that the text cannot be restored */
 function checksumOf({ asks, bids }: Pick<OrderBook, "asks" | "bids">, { info }: MarketInterface): number | undefined {

@@ -4,7 +4,7 @@ import { assert } from "../../../core/assert.ts";
 import type { Leg } from "../../../desk/model/order-leg.ts";
 import { OrderFee } from "../../../model/order-fee.ts";
 import { Side } from "../../../model/side.ts";
-import { chargeFill, takerTicks } from "../../../backtest/bars/bar-order.ts";
+import { chargeFill, paidByTaker } from "../../../backtest/bars/bar-order.ts";
 import type { BarDesk } from "../../../backtest/orders/bar-desk.ts";
 import { BarPort } from "../../../backtest/host/bar-port.ts";
 
@@ -29,7 +29,7 @@ function positionCost({ account, risk, rules, venue }: BarDesk): number {
   const qtyLots = Math.abs(account.lots);
   const leg: Leg = { side: account.lots > 0 ? Side.sell : Side.buy, limitTicks: undefined, triggerTicks: undefined };
   const offeredTicks = venue.orders.liquidity?.offer(leg, closeTicks, 0, qtyLots).priceTicks ?? closeTicks;
-  const priceTicks = takerTicks(leg, offeredTicks, rules);
-  const feeUnits = chargeFill(new OrderFee(), { qtyLots, priceTicks, liquidity: "taker" }, rules);
-  return Math.max(0, account.lots * (closeTicks - priceTicks) + feeUnits / rules.instrument.tickLotUnits);
+  const paidTicks = paidByTaker(leg, offeredTicks, rules);
+  const feeUnits = chargeFill(new OrderFee(), { qtyLots, paidTicks, liquidity: "taker" }, rules);
+  return Math.max(0, account.lots * (closeTicks - paidTicks) + feeUnits / rules.instrument.tickLotUnits);
 }

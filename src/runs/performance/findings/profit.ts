@@ -1,5 +1,5 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
-import { moneyText, percentText, plural, signed, numberText } from "../figure-text.ts";
+import { moneyText, percentText, signed, numberText } from "../figure-text.ts";
 import { grossProfit, isRuined, netProfit, unlessNothing } from "../performance.ts";
 import { compound } from "../statistics/returns.ts";
 import { valueOf } from "../statistics/turnover.ts";
@@ -93,15 +93,6 @@ export function checkFees({ record, performance: { totalReturn } }: Evidence): O
   if (paid <= 0) return ["warning", `No net fees were paid, and ${gone}: check your venue's fees.`];
   const found = `Doubled fees would leave about ${returnAt(2)}, and ${gone}`;
   return paid < growth / 2 ? ["passed", `${found}.`] : ["warning", `${found}: trade less often.`];
-}
-
-export function checkBorrowing({ record: { trades, openTrades, costs, mode } }: Evidence): Outcome {
-  const shorts = [...trades, ...openTrades].filter(({ side, isPair }) => side === "short" || isPair === true).length;
-  if (mode !== "backtest" || shorts === 0 || costs.borrow !== 0 || costs.funding !== 0) return undefined;
-  return [
-    "note",
-    `${plural(shorts, "short trade")} paid neither borrowing costs nor funding: add your exchange's rates with --borrow or --funding.`,
-  ];
 }
 
 export function checkBenchmark({

@@ -35,9 +35,9 @@ const NO_WARNINGS = { level: "passed", text: "No warnings" } as const;
  */
 const BY_WEIGHT = [
   // The figures may not be those of the strategy that its author has in mind.
+  "warning funding",
   "warning rules",
   "warning breaker",
-  "warning funding",
   "warning look-ahead",
   "not checked look-ahead",
   "warning series",

@@ -1,0 +1,1 @@
+export const BINANCE_ARCHIVE = "https://data.binance.vision";
