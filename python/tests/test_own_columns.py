@@ -100,7 +100,7 @@ def test_a_model_learns_a_column_that_pandas_has_computed() -> None:
     assert look_ahead(trained).startswith("not checked: ")
     body = "\n models = {'up': UP}\n def on_bar(self, bar): self.plot('up', self.models['up'].forecast())"
     strategy = in_cell(body, UP=Model(trained.model))
-    assert backtest(strategy, with_gain(walk(100, seed=2)), **QUICK).plots["up"].nunique() > 50
+    assert backtest(strategy, with_gain(walk(100, seed=2).shift(freq="30D")), **QUICK).plots["up"].nunique() > 50
 
 
 def test_a_training_warns_of_a_column_that_knows_the_future() -> None:
