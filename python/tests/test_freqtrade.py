@@ -42,6 +42,15 @@ def differences(table: Any) -> list[str]:
     return [each["setting"] + "!" * each["changesTrades"] for each in on_hours]
 
 
+def test_a_file_gets_its_dates_in_utc_whatever_the_zone_of_its_market() -> None:
+    body = """
+        def populate_indicators(self, dataframe, metadata):
+            assert str(dataframe["date"].dt.tz) == "UTC"
+            return super().populate_indicators(dataframe, metadata)
+    """
+    assert len(backtest(write(body), {"ACME": walk(50).tz_convert("Asia/Tokyo")}, **QUICK).fills) > 0
+
+
 def test_a_backtest_trades_the_file_and_names_its_differences_which_live_refuses() -> None:
     file = write('order_types = IStrategy.order_types; minimal_roi = {"0": 0.02}')
     result = backtest(file, {"BTCUSDT": walk(300)}, parameters={"stake_amount": 2000}, fee=0, **QUICK)

@@ -32,8 +32,7 @@ def with_unit(value: object, keyword: str, place: str | None = None) -> object:
     """Write a fraction in per cent, and leave any other value as it is. `place` names it, if the keyword does not."""
     if isinstance(value, bool) or not isinstance(value, Real | Decimal):
         return value
-    # As text, a float32 has no more digits than it was given.
-    number = Decimal(f"{float(str(value)):.12g}")
+    number = _decimal(value)
     limits = RATE_LIMITS[keyword]
     if not number.is_finite() or abs(float(number)) <= limits.plausible:
         return f"{number.scaleb(2):f}%"
@@ -50,4 +49,9 @@ def field_with_unit(value: object, path: str, place: str) -> object:
     if path in ("fees.rate", "fees.makerRate"):
         return with_unit(value, "fee", place)
     is_share = path.startswith("margin.") and isinstance(value, float) and value < 1
-    return with_unit(value, "volume_share", place) if is_share else value
+    return f"{_decimal(value).scaleb(2):f}%" if is_share else value
+
+
+def _decimal(number: object) -> Decimal:
+    """By way of its text, a float32 has no more digits than it was given."""
+    return Decimal(f"{float(str(number)):.12g}")

@@ -16,6 +16,8 @@ Numbers = NDArray[np.float64]
 _PRICE_COLUMNS = slice(0, 4)
 _CLOSE_COLUMN = 3
 _VOLUME_COLUMN = 4
+_SUMS = ("volume", "quote_volume", "funding_paid")
+"""The columns that add up what has happened within a bar."""
 _SEASONS = ("2024-01-01", "2024-07-01")
 """Between them, these days show both offsets of a zone that has summer time."""
 _COPIES_ON_WRITE = int(pd.__version__.split(".")[0]) >= 3
@@ -181,7 +183,7 @@ def _fill(values: Numbers, market: MarketRows, times: Numbers, until_ms: float) 
     closed = np.flatnonzero(is_listed)[own_times[latest[is_listed]] != times[is_listed]]
     values[_PRICE_COLUMNS, closed] = values[_CLOSE_COLUMN, closed]
     for at, name in enumerate(market.names):
-        if name == "funding_paid" or name.lower().endswith("volume"):
+        if name in _SUMS:
             values[at, closed] *= 0
 
 

@@ -28,7 +28,7 @@ export interface ColumnSource {
   readonly market: Market;
   /** All markets of the frame. */
   readonly markets: readonly Market[];
-  /** See `ownTimesOf` in a backtest's shared-days.ts. */
+  /** Where a backtest plays the market on another zone's days: when a bar's opening or close is in its own zone. */
   readonly ownTimeOf?: (timeMs: number) => number;
 }
 
