@@ -5,7 +5,7 @@ import { HELP_ALL, useHelp } from "./help.ts";
 import { createProgram, EXAMPLES } from "./program.ts";
 import { prepareProcess } from "./shell/prepare-process.ts";
 import { reportError, withoutPasswords } from "./shell/report-error.ts";
-import { refuseRepeatedOptions } from "./shell/repeated-options.ts";
+import { warnOfRepeatedOptions } from "./shell/repeated-options.ts";
 
 /** Runs one command line. @returns the exit code */
 export async function main(args: readonly string[]): Promise<number> {
@@ -29,7 +29,8 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
   // Commander knows one help option, for which it finds the command and waives what that requires.
   const words = args.map((arg) => (arg === HELP_ALL ? "--help" : arg));
   // A desk's or a watcher's command line is written by the command that owns it.
-  if (process.env["TRADESWARM_OWNER"] === undefined) refuseRepeatedOptions(program);
+  if (process.env["TRADESWARM_OWNER"] === undefined)
+    warnOfRepeatedOptions(program, (text) => void process.stderr.write(`warning: ${text}\n`));
   const fail = (error: unknown): void => {
     exitCode = report(error, args);
   };

@@ -56,6 +56,10 @@ const ARCHIVE: Readonly<Record<string, Buffer | undefined>> = {
   "spot/monthly/klines/币安/1h/币安-1h-2024-01.zip": zipOf({ "a.csv": hoursCsv([23, 48, 49]) }),
   "spot/daily/klines/币安/1h/币安-1h-2024-01-17.zip": zipOf({ "b.csv": hoursCsv([24, 25]) }),
   "spot/daily/klines/币安/1h/币安-1h-2024-01-18.zip": zipOf({ "c.csv": hoursCsv([48, 49]) }),
+  "futures/um/monthly/klines/DEFUSDT/1h/DEFUSDT-1h-2024-01.zip": zipOf({ "e.csv": hoursCsv([0, 1, 2]) }),
+  "futures/um/monthly/fundingRate/DEFUSDT/DEFUSDT-fundingRate-2024-01.zip": zipOf({
+    "f.csv": `calc_time,funding_interval_hours,last_funding_rate\n${START_MS},8,0.0001\n`,
+  }),
   "futures/um/daily/klines/1000ABC/1h/1000ABC-1h-2024-02-02.zip": zipOf({ "d.csv": hoursCsv([408]) }),
 };
 
@@ -101,6 +105,14 @@ test("a download counts the archive's files, and does not list them", async () =
 test("a day that a monthly file lacks is taken from its daily file, also of a symbol in Chinese letters", async () => {
   const args = (await archive()).args.map((word) => (word === "abc" ? "币安" : word));
   expect(await json(...args)).toMatchObject({ symbol: "币安", count: 5, downloaded: 2, defects: [] });
+});
+
+test("a perpetual from a mirror brings its rates, and Binance's usual terms", async () => {
+  const { args, folder } = await archive();
+  expect(await json(...args.map((word) => (word === "abc" ? "DEFUSDT" : word)), "--market", "usdm")).toMatchObject({
+    listed: { exchange: "binance-usdm", isPerpetual: true, takerFee: "0.0005", minNotional: "5" },
+    funding: { outputPath: join(folder, "abc-fundingRate.parquet"), count: 1 },
+  });
 });
 
 test("a perpetual that is listed by the thousand is named with its unit", async () => {

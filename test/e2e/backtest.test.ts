@@ -127,7 +127,6 @@ test.each([
   ["--cash: 1 USD buys no lot", EXAMPLE, ...DATA, "--cash", "1"],
   ["Expected a rate with its unit", EXAMPLE, ...DATA, "--fee", "0.05"],
   ["--set fsat: ema-cross.ts never reads this parameter; did you mean fast?", EXAMPLE, ...DATA, "--set", "fsat=5"],
-  ["--set: found two values for fast", EXAMPLE, ...DATA, "--set", "fast=5", "--set", "fast=6"],
   ["did you mean drawdownMax?", EXAMPLE, ...DATA, "--limit", "drawdownMx=5"],
 ])("bad input is named before anything is written: %s", async (message, ...args) => {
   const { code, stderr } = await place.run("backtest", ...args, "--runs", "nothing");

@@ -9,6 +9,7 @@ import { readModel } from "../../src/learning/model-file.ts";
 import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
 import { inBacktest } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";
+import { rowsOf, snapshot, writeRows } from "../makers/made-up-books.ts";
 import { describeWithRecording } from "../recordings.ts";
 
 const place = new Workplace();
@@ -102,6 +103,13 @@ test("a model trades only after its training, in every command", async () => {
   );
   const within = await place.run("backtest", "mine.ts", ...DATA, "--to", "2024-01-20");
   expect(within).toMatchObject({ code: 2, stderr: expect.stringContaining("has no bars after that") as string });
+});
+
+test("a desk refuses a recording from before the end of the training", async () => {
+  const book = { symbol: "ABCUSDT" };
+  const data = writeRows(place.file("early.tsd"), rowsOf([...snapshot(0, 1_000), "500 trade sell 999 1"]), book);
+  const { code, stderr } = await place.run("run", "mine.ts", "--data", data);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("the model up has learned from the data until")]);
 });
 
 test("a backtest on unseen data is clean, and replays after its model is gone", async () => {

@@ -12,7 +12,7 @@ import type { BacktestData, DataSources } from "./backtest-data.ts";
 
 type Reading = DataSources["reading"];
 
-interface Training {
+export interface Training {
   readonly name: string;
   readonly toMs: number;
 }
@@ -49,7 +49,7 @@ export async function loadUnseen(
   return { ...data, dataFindings: [...data.dataFindings, finding], trainedUntilMs: last.toMs };
 }
 
-function trainingsOf(agent: AgentFactory<never>): Training[] {
+export function trainingsOf(agent: AgentFactory<never>): Training[] {
   const members = swarmOf(agent)?.modules;
   if (members !== undefined)
     return [...members].flatMap(([member, { create }]) =>

@@ -26,6 +26,8 @@ export interface MarketFile {
   readonly symbols: readonly string[];
   /** Where a recording was made. `--exchange` and members may name that one. */
   readonly exchange?: string;
+  /** When it begins. */
+  readonly startMs?: number;
 }
 
 /**

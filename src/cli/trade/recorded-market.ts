@@ -16,9 +16,10 @@ import type { DatasetHeader } from "../../store/columnar/dataset-header.ts";
 import { RowKind } from "../../store/columnar/recording-chunk.ts";
 import { inferredDescription } from "../../world/scenario/described-instruments.ts";
 import { venueOf } from "./exchange-listings.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { venueFeesOf } from "./strategy-scenario.ts";
 import type { MarketFile } from "./market-scenario.ts";
-import { layersFor, scenarioOfFields } from "./strategy-file.ts";
+import { layersFor, scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 
 /** One way: half of a backtest's round trip. */
@@ -38,9 +39,10 @@ export function recordedMarket(data: string, flags: StrategyFlags): MarketFile {
   const ownLayers = contractLayers(header.instrument);
   const layers = [...ownLayers, ...(layersFor(flags, [symbol]) ?? [])];
   const { base, currency } = inferredDescription(layers, symbol);
-  const { tick = bookTick, lot = header.instrument.lot } = descriptionOf(layers, symbol);
+  const { tick = bookTick, lot = header.instrument.lot, minNotional: stated } = descriptionOf(layers, symbol);
   const fees = venueFeesOf({}, exchange);
-  const minNotional = header.source.isMadeUp === true ? undefined : usualTermsOf(exchange, currency).minNotional;
+  const isUsual = stated === undefined && header.source.isMadeUp !== true;
+  const minNotional = isUsual ? usualTermsOf(exchange, currency).minNotional : undefined;
 
   const { receiveTimeMin = 0, receiveTimeMax = 0 } = readDatasetSummary(path).footer.times ?? {};
   const startMs = unixMsOf(BigInt(header.startUnixNs), receiveTimeMin);
@@ -63,7 +65,17 @@ export function recordedMarket(data: string, flags: StrategyFlags): MarketFile {
     recorded: { symbol },
   };
   const scenario = scenarioOfFields(fields);
-  return { file: path, scenario, fields: fields as MarketFile["fields"], symbols: [symbol], exchange };
+  return { file: path, scenario, fields: fields as MarketFile["fields"], symbols: [symbol], exchange, startMs };
+}
+
+/** A desk plays a recording from its start, so it cannot wait for the end of a training. @throws {UserError} */
+export function refuseTrainingData(strategy: StrategyFile, { file, startMs = Infinity }: MarketFile): void {
+  const trainings = (strategy.swarm?.opened ?? [strategy]).flatMap((each) => each.trainings ?? []);
+  const late = trainings.find(({ toMs }) => toMs > startMs);
+  if (late !== undefined)
+    throw new UserError(
+      `--data: the model ${late.name} has learned from the data until ${timeText(late.toMs)}, and ${file} begins at ${timeText(startMs)}: give a later recording`,
+    );
 }
 
 /** @throws {UserError} unless the path holds exactly one order book that a desk can value */

@@ -80,6 +80,7 @@ export async function runStrategyCommand(
   const strategy = await openStrategy(files, options, market?.symbols).catch((error: unknown) => {
     throw withHintOnFields(error, options);
   });
+  if (market?.startMs !== undefined) (await import("./recorded-market.ts")).refuseTrainingData(strategy, market);
   const { scenario, yaml, lines } =
     market === undefined
       ? simulatedScenario(strategy, options, await extraDataEndMs(options))

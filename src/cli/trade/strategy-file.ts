@@ -39,6 +39,7 @@ import {
   venueOf,
 } from "./exchange-listings.ts";
 import { readsFundingRate } from "../../backtest/replay/strategy-sources.ts";
+import { type Training, trainingsOf } from "../../backtest/inputs/trained-models.ts";
 import { deskExportOf } from "../../runs/inputs/desk-fields/desk-export.ts";
 import type { StatedDesk } from "../../runs/inputs/desk-fields/stated-desk.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
@@ -65,6 +66,8 @@ export interface StrategyFile {
   /** Its `export const books`. */
   readonly books?: BarSettings["books"] | undefined;
   readonly advisers?: BarSettings["advisers"] | undefined;
+  /** Of its trained models. */
+  readonly trainings?: readonly Training[];
   /** What it exports as `desk`. */
   readonly desk?: StatedDesk | undefined;
   /** Neither the file nor the command line names the interval. */
@@ -196,6 +199,7 @@ export async function openStrategyFile(
     books: settings?.books,
     advisers: settings?.advisers,
     desk: stated,
+    trainings: trainingsOf(create),
     lacksInterval,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],

@@ -13,6 +13,8 @@ const REPEATS_MIN = 3;
 /** Events follow each other at the next step of a grid more rarely than this. */
 const NEIGHBOURS_SHARE = 0.1;
 const MONDAY = 0;
+/** The day on which pandas begins the second half of a month. */
+const MID_MONTH = 15;
 
 /** The different times of some rows, in order. */
 export interface Labels {
@@ -29,12 +31,14 @@ export type Grid = { readonly stepMs: number } | { readonly months: number };
 /** @returns undefined for labels that keep no grid, and for those that name the last day of a week or a month */
 export function gridOf(labels: Labels): Grid | undefined {
   if (labels.startMs.length < 2) return undefined;
-  return monthsOf(labels) ?? steadyGridOf(labels) ?? sparseGridOf(labels);
+  return monthsOf(labels) ?? halfMonthsOf(labels) ?? steadyGridOf(labels) ?? sparseGridOf(labels);
 }
 
 /** As `gridOf`, for a part of a table's rows. A few of them may lie on a longer grid by chance, so they must keep its pace. */
 export function gridOfPart(labels: Labels): Grid | undefined {
-  return labels.startMs.length <= REPEATS_MIN ? undefined : (monthsOf(labels) ?? steadyGridOf(labels));
+  return labels.startMs.length <= REPEATS_MIN
+    ? undefined
+    : (monthsOf(labels) ?? halfMonthsOf(labels) ?? steadyGridOf(labels));
 }
 
 /** When the period of each label ends. */
@@ -55,7 +59,8 @@ export function periodEnds({ startMs, wallMs, timeZone }: Labels, grid: Grid): F
 
 /** Such as "week" or "period of 4h". */
 export function gridText(grid: Grid): string {
-  if ("months" in grid) return { 1: "month", 3: "quarter", 12: "year" }[grid.months] ?? `${grid.months} months`;
+  if ("months" in grid)
+    return { 0.5: "half month", 1: "month", 3: "quarter", 12: "year" }[grid.months] ?? `${grid.months} months`;
   return grid.stepMs === WEEK_MS ? "week" : `period of ${intervalText(grid.stepMs)}`;
 }
 
@@ -69,6 +74,13 @@ function monthsOf({ wallMs }: Labels): Grid | undefined {
   const months = steps.reduce(greatestCommonDivisor, 12);
   if (steps.length === 1) return steps[0] === 1 ? { months } : undefined;
   return { months: months % 3 === 0 || steps.every((step) => step === months) ? months : 1 };
+}
+
+/** Labels on the 1st and the 15th. */
+function halfMonthsOf({ wallMs }: Labels): Grid | undefined {
+  if (wallMs.length <= REPEATS_MIN || wallMs[1] - wallMs[0] < 2 * WEEK_MS) return undefined;
+  const days = new Set(Array.from(wallMs, (ms) => new Date(ms).getUTCDate()));
+  return days.size === 2 && days.has(1) && days.has(MID_MONTH) ? { months: 0.5 } : undefined;
 }
 
 /** Labels that follow each other at one step, but for nights, weekends and other gaps. */
@@ -134,7 +146,8 @@ function withoutClockChange(stepMs: number): number {
 
 function monthsAfter(wallMs: number, months: number): number {
   const start = new Date(wallMs);
-  return Date.UTC(start.getUTCFullYear(), start.getUTCMonth() + months) + clockOf(wallMs);
+  if (months < 1 && start.getUTCDate() < MID_MONTH) return wallMs + (MID_MONTH - 1) * DAY_MS;
+  return Date.UTC(start.getUTCFullYear(), start.getUTCMonth() + Math.ceil(months)) + clockOf(wallMs);
 }
 
 function stepsOf(sorted: Float64Array): Float64Array {
