@@ -3,7 +3,7 @@ import type { ListedTerms } from "../model/listed-terms.ts";
 
 type Fees = Required<Pick<ListedTerms, "makerFee" | "takerFee">>;
 
-/** The rates of an account without discounts. Those of OKX and Bybit are the ones that ccxt lists. */
+/** The rates of an account without discounts. Those of OKX, Bybit and `coinbase` are the ones that ccxt lists. */
 export const USUAL_FEES = {
   binance: { makerFee: "0.001", takerFee: "0.001" },
   "binance-usdm": { makerFee: "0.0002", takerFee: "0.0005" },
@@ -11,7 +11,8 @@ export const USUAL_FEES = {
   "okx-perp": { makerFee: "0.0002", takerFee: "0.0005" },
   bybit: { makerFee: "0.001", takerFee: "0.001" },
   "bybit-perp": { makerFee: "0.0001", takerFee: "0.0006" },
-  coinbase: { makerFee: "0.004", takerFee: "0.006" },
+  coinbase: { makerFee: "0.006", takerFee: "0.012" },
+  "coinbase-exchange": { makerFee: "0.004", takerFee: "0.006" },
   kraken: { makerFee: "0.004", takerFee: "0.008" },
 } as const satisfies Record<string, Fees>;
 

@@ -51,7 +51,7 @@ describe("an exchange's terms", () => {
     writeFileSync(join(folder, "BTC_USD-1h.csv"), FLAT_CANDLES);
     const feesOn = async (data: string | string[]) => (await hold({ data })).fills.map(({ fee }) => fee);
     expect(await feesOn(folder)).toEqual([8]);
-    expect(await feesOn(`coinbase=${fileOf(FLAT_CANDLES, "BTCUSD.csv")}`)).toEqual([6]);
+    expect(await feesOn(`coinbase=${fileOf(FLAT_CANDLES, "BTCUSD.csv")}`)).toEqual([12]);
     expect(await feesOn([folder, fileOf(FLAT_CANDLES, "ETHUSD.csv")])).toEqual([8, 1]);
   });
 

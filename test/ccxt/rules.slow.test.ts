@@ -65,6 +65,17 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     expect((await place.run(...download, `${exchange}q`)).stderr).toContain(`did you mean ${exchange}?`);
   });
 
+  test.runIf(exchange.endsWith("-perp"))("brings a perpetual's rates with its candles", async () => {
+    const venue = await startVenue(exchange);
+    const hourMs = Math.floor(venue.nowMs / 3_600_000) * 3_600_000;
+    const [from, to] = [17, 1].map((hours) => new Date(hourMs - hours * 3_600_000).toISOString());
+    const flags = ["--exchange", exchange, "--address", venue.spec.address!, "--from", from, "--to", to];
+    expect(await place.json("data", "download", symbol, ...flags, "--interval", "2m")).toMatchObject({
+      listed: { isPerpetual: true },
+      funding: { outputPath: `${symbol}-${exchange}-fundingRate.parquet`, count: 2 },
+    });
+  });
+
   test("starts without fee rates, follows a new grid and a halt, and names a key that only reads", async () => {
     const venue = await startVenue(exchange);
     await (await connect(venue.spec)).describe();

@@ -12,7 +12,7 @@ const GRANULARITIES_MS = [DAY_MS, 21_600_000, 3_600_000, 900_000, 300_000, 60_00
 const number = amount.transform(Number);
 const PAGE_CANDLES = 300;
 /** The lowest tier's. */
-const ASSUMED_FEES = { ...USUAL_FEES.coinbase, feesAssumedFrom: "tradeswarm's table of 2026-12" };
+const ASSUMED_FEES = { ...USUAL_FEES["coinbase-exchange"], feesAssumedFrom: "tradeswarm's table of 2026-12" };
 
 /** Coinbase's name for a symbol that is written BTC-USD, BTC/USD or BTCUSD. */
 export function productIdOf({ instruments }: ExchangeSpec, symbol: string): string {
