@@ -55,6 +55,12 @@ describe("an exchange's terms", () => {
     expect(await feesOn([folder, fileOf(FLAT_CANDLES, "ETHUSD.csv")])).toEqual([8, 1]);
   });
 
+  test("a misspelt exchange is refused, unless its fee is stated", async () => {
+    const data = `krakken=${fileOf(FLAT_CANDLES, "BTCUSD.csv")}`;
+    await expect(hold({ data })).rejects.toThrow("did you mean kraken?");
+    expect((await hold({ data, fee: "0.2%" })).fills).toMatchObject([{ fee: 2 }]);
+  });
+
   test("Binance refuses an order for 2, unless another minimum is stated", async () => {
     const data = await imported(FLAT_CANDLES, "BTCUSDT-spot-1h.parquet");
     expect((await hold({ data }, 0.02)).fills).toEqual([]);
@@ -80,7 +86,7 @@ describe("slippage", () => {
     fileOf(
       csv(
         HEADER,
-        timesMs(count, HOUR_MS).map((ms, at) => [ms, price, price + step * (1 + (at % 12)), price, price, 1e9]),
+        timesMs(count, HOUR_MS).map((ms, at) => [ms, price, price + step * 12, price, price + step * (at % 12), 1e9]),
       ),
       "ABCUSDT.csv",
     );
@@ -107,6 +113,19 @@ describe("slippage", () => {
     expect((await hold({ data: candlesAt(150, 600, 1) })).fills[0].price).toBe(150.5);
     expect((await hold({ data: candlesAt(150, 600) })).fills[0].price).toBe(150);
     expect((await hold({ data: candlesAt(30.05, 600, 0.05) })).fills[0].price).toBe(30.075);
+  });
+
+  test("a few prices between cents leave a share its spread of a cent", async () => {
+    const rows = timesMs(99, HOUR_MS).map((ms, at) => [
+      ms,
+      3,
+      at === 9 ? 3.125 : 3.12,
+      3,
+      (300 + (at % 12)) / 100,
+      1e9,
+    ]);
+    const { fills, instruments } = await hold({ data: fileOf(csv(HEADER, rows)) });
+    expect([fills[0].price, instruments[0].text]).toEqual([3.005, expect.stringContaining("spread 0.01")]);
   });
 
   test("a stop pays half a tick, and a resting order does not", async () => {
@@ -208,6 +227,25 @@ describe("funding rates at hand", () => {
     ]);
   });
 
+  test("that cost follows the prices between the fills", async () => {
+    const rows = timesMs(240, HOUR_MS).map((ms, hour) => [
+      ms,
+      ...Array<number>(4).fill(hour > 4 && hour < 236 ? 200 : 100),
+      1e6,
+    ]);
+    const result = await hold({ data: fileOf(csv(HEADER, rows), "BTCUSDT_perp.csv") });
+    expect(sentenceOn(result, "funding")).toContain("cost about 6.00 USDT");
+  });
+
+  test("daily rows are refused as payments of every eight hours", async () => {
+    const days = csv(
+      "time,funding_rate",
+      timesMs(12, 24 * HOUR_MS).map((ms) => [iso(ms), 0.0001]),
+    );
+    const options = { data: fileOf(FLAT_CANDLES, "BTCUSDT.csv"), funding: fileOf(days), fundingInterval: "8h" };
+    await expect(hold(options)).rejects.toThrow("the sum of each day with --funding-interval 1d");
+  });
+
   test("unpaid interest on shorts and loans gets a figure, unless a rate is stated", async () => {
     const data = fileOf(FLAT_CANDLES, "BTCUSDT.csv");
     // 8% a year for 239 hours, of 5,000 and of 10,020.
@@ -216,4 +254,10 @@ describe("funding rates at hand", () => {
     expect(sentenceOn(await hold({ data, leverage: 3 }, 50), "borrowing")).toBeUndefined();
     expect(sentenceOn(await hold({ data, borrow: 0 }, -50), "borrowing")).toBeUndefined();
   });
+});
+
+test("a fraction is refused as a loss limit", async () => {
+  const data = fileOf(FLAT_CANDLES, "BTCUSDT.csv");
+  await expect(hold({ data, limits: { drawdownMax: 0.25 } })).rejects.toThrow("write 25%");
+  expect((await hold({ data, limits: { drawdownMax: 0.25 }, cash: 10, fee: 0 }, 0.05)).fills).toHaveLength(1);
 });

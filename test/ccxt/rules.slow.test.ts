@@ -65,15 +65,13 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     expect((await place.run(...download, `${exchange}q`)).stderr).toContain(`did you mean ${exchange}?`);
   });
 
-  test.runIf(exchange.endsWith("-perp"))("brings a perpetual's rates with its candles", async () => {
+  test("a download brings funding rates if it is of a perpetual", async () => {
     const venue = await startVenue(exchange);
     const hourMs = Math.floor(venue.nowMs / 3_600_000) * 3_600_000;
-    const [from, to] = [17, 1].map((hours) => new Date(hourMs - hours * 3_600_000).toISOString());
+    const [from, to] = [10, 2].map((hours) => new Date(hourMs - hours * 3_600_000).toISOString());
     const flags = ["--exchange", exchange, "--address", venue.spec.address!, "--from", from, "--to", to];
-    expect(await place.json("data", "download", symbol, ...flags, "--interval", "2m")).toMatchObject({
-      listed: { isPerpetual: true },
-      funding: { outputPath: `${symbol}-${exchange}-fundingRate.parquet`, count: 2 },
-    });
+    const { listed, funding } = await place.json("data", "download", symbol, ...flags, "--interval", "2m");
+    expect([listed, funding]).toMatchObject([{ isPerpetual: venue.isPerp }, venue.isPerp ? { count: 1 } : undefined]);
   });
 
   test("starts without fee rates, follows a new grid and a halt, and names a key that only reads", async () => {

@@ -1,5 +1,6 @@
 // Finds each market's funding rates in files that may hold those of several, and says what is wrong with them.
 import { basename } from "node:path";
+import { WEEK_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
@@ -76,14 +77,19 @@ export async function openCheckedFunding(
   });
 }
 
-/** @throws {UserError} if the unit or the interval of some rates is in doubt, and no option has stated it */
+/**
+ * High rates for a few days may be those of a squeeze, and stay a doubt.
+ * @throws {UserError} if the unit or the interval of some rates is in doubt, and no option has stated it
+ */
 export function refuseAmbiguous(all: readonly MarketFunding[], options: FundingOptions): void {
   if (options.isStoredRun === true) return;
-  const isOpen = (kind: DefectKind): boolean =>
-    (kind === "scale" && options.fundingUnit === undefined) ||
-    (kind === "spacing" && options.fundingIntervalMs === undefined);
-  for (const { symbol, defects } of all) {
-    const open = defects.find(({ kind }) => isOpen(kind));
+  for (const { symbol, defects, timeMs } of all) {
+    const isLasting = timeMs[timeMs.length - 1] - timeMs[0] >= WEEK_MS;
+    const open = defects.find(
+      ({ kind }) =>
+        (kind === "scale" && isLasting && options.fundingUnit === undefined) ||
+        (kind === "spacing" && options.fundingIntervalMs === undefined),
+    );
     if (open !== undefined) throw new UserError(printable(`funding of ${symbol}: ${open.sentence}`));
   }
 }

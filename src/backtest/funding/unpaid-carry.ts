@@ -1,5 +1,5 @@
 // What positions would have cost at usual rates, where nobody has told the real ones.
-import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { namesText } from "../../core/names-text.ts";
 import { isNamedForContracts } from "../../model/venue-kind.ts";
 import { moneyText, percentText } from "../../runs/performance/figure-text.ts";
@@ -7,17 +7,15 @@ import type { Finding, TrackFill, TrackRecord } from "../../runs/performance/tra
 import type { Funding } from "../../data/bar-types.ts";
 import { isMargined, type MarketTerms } from "../instruments/market-terms.ts";
 import type { BacktestSettings } from "../settings.ts";
+import { meanPriceOf, SAMPLE_MS } from "./mean-price.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 
 /** The rate that exchanges charge while a perpetual trades close to its coin. */
-const USUAL_FUNDING = { rate: 0.0001, everyMs: 8 * HOUR_MS };
+const USUAL_FUNDING = { rate: 0.0001, everyMs: SAMPLE_MS };
 const USUAL_INTEREST = 0.08;
 const YEAR_MS = 365 * DAY_MS;
 
-/** A finished run, with the last price of each market. */
-type Run = TrackRecord & { readonly lastPrices: ReadonlyMap<string, number> };
-
-/** A position between two of its fills. Its value is the mean of those at both ends, and negative for a short. */
+/** A position between two of its fills. Its value is the mean over that time, and negative for a short. */
 interface Held {
   readonly instrument: string;
   readonly fromMs: number;
@@ -25,27 +23,26 @@ interface Held {
   readonly value: number;
 }
 
+type Markets = ReadonlyMap<string, MarketTerms>;
+
 export function isPerpetual({ listed, bars, kind }: MarketTerms): boolean {
   return kind === "coin" && (listed.isPerpetual ?? isNamedForContracts(bars.venue ?? ""));
 }
 
 export function unpaidCarryFindings(
-  record: Run,
+  record: TrackRecord,
   traded: readonly MarketTerms[],
   { funding, settings }: { readonly funding: Funding | undefined; readonly settings: BacktestSettings },
 ): Finding[] {
-  const symbolsOf = (holds: (terms: MarketTerms) => boolean): Set<string> =>
-    new Set(
-      traded
-        .filter((terms) => fundingOf(funding, terms.bars.symbol) === undefined && holds(terms))
-        .map(({ bars }) => bars.symbol),
-    );
-  const perpetuals = symbolsOf(isPerpetual);
-  const borrowed = symbolsOf((terms) => settings.borrow === undefined && !isPerpetual(terms) && !isMargined(terms));
+  const unpaid = traded.filter(({ bars }) => fundingOf(funding, bars.symbol) === undefined);
+  const marketsThat = (holds: (terms: MarketTerms) => boolean): Markets =>
+    new Map(unpaid.filter(holds).map((terms) => [terms.bars.symbol, terms]));
+  const perpetuals = marketsThat(isPerpetual);
+  const borrowed = marketsThat((terms) => settings.borrow === undefined && !isPerpetual(terms) && !isMargined(terms));
   return [...fundingDoubt(record, perpetuals), ...interestDoubt(record, borrowed, settings.leverage)];
 }
 
-function* fundingDoubt(record: Run, perpetuals: ReadonlySet<string>): Iterable<Finding> {
+function* fundingDoubt(record: TrackRecord, perpetuals: Markets): Iterable<Finding> {
   const { rate, everyMs } = USUAL_FUNDING;
   const unpaid = new Set<string>();
   let cost = 0;
@@ -60,7 +57,7 @@ function* fundingDoubt(record: Run, perpetuals: ReadonlySet<string>): Iterable<F
   yield { check: "funding", severity: "warning", sentence };
 }
 
-function* interestDoubt(record: Run, borrowed: ReadonlySet<string>, leverage: number): Iterable<Finding> {
+function* interestDoubt(record: TrackRecord, borrowed: Markets, leverage: number): Iterable<Finding> {
   const isShort = ({ side }: { readonly side: string }): boolean => side === "short";
   const hasShorts = record.trades.some(isShort) || record.openTrades.some(isShort);
   let shortYears = 0;
@@ -78,31 +75,38 @@ function amountText(amount: number, { currency, startingCash }: TrackRecord): st
   return `${moneyText(amount)} ${currency}, or ${percentText(amount / startingCash)} of the starting cash`;
 }
 
-function* heldIn({ fills, openTrades, endMs, lastPrices }: Run, symbols: ReadonlySet<string>): Iterable<Held> {
-  if (symbols.size === 0) return;
-  const positions = new Map<string, Record<"qty" | "price" | "value" | "sinceMs", number>>();
+function* heldIn({ fills, endMs }: TrackRecord, markets: Markets): Iterable<Held> {
+  if (markets.size === 0) return;
+  const positions = new Map<MarketTerms, { readonly qty: number; readonly fill: TrackFill }>();
   for (const fill of fills) {
-    const { instrument, timeMs, splitFactor = 1 } = fill;
-    if (!symbols.has(instrument)) continue;
-    const unitValue = fill.price * (fill.pointValue ?? 1) * splitFactor;
-    const { qty = 0, value = 0, sinceMs = timeMs } = positions.get(instrument) ?? {};
-    if (qty !== 0) yield { instrument, fromMs: sinceMs, toMs: timeMs, value: (value + qty * unitValue) / 2 };
-    const filled = signedQty(fill) / splitFactor;
+    const terms = markets.get(fill.instrument);
+    if (terms === undefined) continue;
+    const before = positions.get(terms);
+    if (before !== undefined) yield heldUntil(fill.timeMs, before, terms);
+    const filled = signedQty(fill) / (fill.splitFactor ?? 1);
+    const qty = (before?.qty ?? 0) + filled;
     // A sum of decimal fractions need not come back to 0.
-    const left = Math.abs(qty + filled) < 1e-9 * Math.abs(filled) ? 0 : qty + filled;
-    positions.set(instrument, { qty: left, price: fill.price, value: left * unitValue, sinceMs: timeMs });
+    if (Math.abs(qty) < 1e-9 * Math.abs(filled)) positions.delete(terms);
+    else positions.set(terms, { qty, fill });
   }
-  for (const { instrument } of openTrades) {
-    const last = positions.get(instrument);
-    if (last === undefined) continue;
-    const growth = (lastPrices.get(instrument) ?? last.price) / last.price;
-    yield { instrument, fromMs: last.sinceMs, toMs: endMs, value: (last.value * (1 + growth)) / 2 };
-  }
+  for (const [terms, position] of positions) yield heldUntil(endMs, position, terms);
+}
+
+/** @param position with its last fill. Its quantity is divided by the splits up to then. */
+function heldUntil(
+  toMs: number,
+  position: { readonly qty: number; readonly fill: TrackFill },
+  terms: MarketTerms,
+): Held {
+  const { instrument, timeMs: fromMs, price, splitFactor = 1, pointValue = 1 } = position.fill;
+  const hasSplit = terms.actions.some(({ timeMs, split }) => split !== 1 && timeMs > fromMs && timeMs <= toMs);
+  const meanPrice = hasSplit ? undefined : meanPriceOf(terms.bars, fromMs, toMs);
+  return { instrument, fromMs, toMs, value: position.qty * splitFactor * pointValue * (meanPrice ?? price) };
 }
 
 /** The cash below 0, times the years for which it was. */
-function loanYearsOf({ fills, startingCash, endMs }: TrackRecord, symbols: ReadonlySet<string>): number {
-  const own = fills.filter(({ instrument }) => symbols.has(instrument)).toSorted((a, b) => a.timeMs - b.timeMs);
+function loanYearsOf({ fills, startingCash, endMs }: TrackRecord, markets: Markets): number {
+  const own = fills.filter(({ instrument }) => markets.has(instrument)).toSorted((a, b) => a.timeMs - b.timeMs);
   let cash = startingCash;
   let years = 0;
   for (const [at, fill] of own.entries()) {

@@ -5,8 +5,8 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import { hoursText } from "../../data/time/market-calendar.ts";
-import type { BacktestSettings } from "../settings.ts";
-import { feesOf } from "./bar-market.ts";
+import { type BacktestSettings, settingsAt } from "../settings.ts";
+import { feesOf, paysHalfTick } from "./bar-market.ts";
 import { SUBUNITS } from "../../model/known-symbols.ts";
 import type { MarketTerms } from "./market-terms.ts";
 
@@ -49,6 +49,7 @@ export function summaryOf(terms: MarketTerms, settings: BacktestSettings): Instr
     (bars.kind === "trades" || terms.listed.makerFee !== undefined) &&
       makerRate !== rate &&
       `maker fee ${rateText(makerRate)}`,
+    paysHalfTick(terms, settingsAt(settings, bars.venue)) && `spread ${Number(terms.priceStep.toPrecision(9))}`,
   ];
   return {
     symbol: bars.symbol,

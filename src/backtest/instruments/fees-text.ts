@@ -1,6 +1,5 @@
-import { HALF_SPREAD_MIN } from "../bars/bar-order.ts";
 import type { BacktestSettings } from "../settings.ts";
-import { feesOf } from "./bar-market.ts";
+import { feesOf, paysHalfTick } from "./bar-market.ts";
 import { rateText } from "./describe-instruments.ts";
 import type { MarketTerms } from "./market-terms.ts";
 
@@ -15,9 +14,4 @@ export function feesText(markets: readonly MarketTerms[], settings: BacktestSett
     ? "half a tick where that is 2 bp or more"
     : rateText(settings.slippage ?? 0);
   return `${rates}, slippage ${slippage}`;
-}
-
-function paysHalfTick({ priceStep, survey }: MarketTerms, { slippage, marketModel }: BacktestSettings): boolean {
-  const isOnBars = (marketModel?.layer ?? "bars") !== "ticks" && marketModel?.layer !== "queue";
-  return slippage === undefined && isOnBars && priceStep / 2 >= HALF_SPREAD_MIN * survey.lowest;
 }

@@ -46,7 +46,10 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
     ],
     outsideTests,
   );
-  const results = resultsOf({ ...best, trials, findings });
+  const ofBest = resultsOf({ ...best, trials, findings });
+  const given = new Set(findings);
+  const labelled = ofBest.findings.map((finding) => (given.has(finding) ? finding : asInSample(finding)));
+  const results = sweep.walkForward === undefined ? ofBest : { ...ofBest, findings: labelled };
   const sharpes = trials.sharpes.map((each) => each ?? 0);
   const spread = { trials: sharpes.length, variance: deviation(sharpes) ** 2 / periodsPerYear(best) };
   const deflated = results.estimate && deflatedSharpe(results.estimate, spread);
@@ -56,6 +59,15 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
     trials: sharpes.length,
     deflatedSharpe: deflated,
     overfitting: trials.overfitting ?? null,
+  };
+}
+
+/** Beside a walk-forward test, the figures of the best variant are not the result, and cannot void it. */
+function asInSample({ check, severity, sentence }: Finding): Finding {
+  return {
+    check,
+    severity: severity === "critical" ? "warning" : severity,
+    sentence: `Best variant, in sample: ${sentence}`,
   };
 }
 

@@ -1,6 +1,9 @@
 // Options that may differ by venue, as in `--fee binance=0.1%`.
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
+import { USUAL_EXCHANGES } from "../../connectors/connector.ts";
+import { editDistance } from "../../core/suggestion.ts";
+import { isKnownExchange } from "../../data/folders/venue-files.ts";
 import { type BacktestSettings, VENUE_SETTINGS, type VenueSettings } from "../settings.ts";
 
 /** One value, or values by venue, among which `*` stands for all other venues. */
@@ -36,6 +39,14 @@ export function checkVenueOptions({ byVenue = {} }: BacktestSettings, venues: re
     const flag = Object.keys(own)[0].replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
     checkVenue(`--${flag}`, venue, venues);
   }
+}
+
+/** A venue may have any name, but a misspelt exchange would pay another fee. @throws {UserError} */
+export function checkVenueSpelling(venue: string, { fee, byVenue }: BacktestSettings): void {
+  if (isKnownExchange(venue) || /\d$/.test(venue) || (byVenue?.[venue]?.fee ?? fee) !== undefined) return;
+  const meant = USUAL_EXCHANGES.find((exchange) => exchange.length > 4 && editDistance(exchange, venue) === 1);
+  if (meant !== undefined)
+    throw new UserError(`--data: the fees of ${venue} are not known; did you mean ${meant}? If not, give --fee`);
 }
 
 /** @throws {UserError} */

@@ -1,6 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import {
+  checkLossAmounts,
   defaultLossLimits,
   defaultShare,
   LIMITS,
@@ -33,6 +34,8 @@ export function limitsOf(
   terms: ExistingDesk["terms"],
 ): ChosenLimits {
   const given = givenLimits(flags);
+  // An existing desk must start, or its stops would not run.
+  if (terms === undefined) checkLossAmounts(given, flags.cash);
   const defaults = defaultLossLimits(given);
   const losses: Record<string, unknown> = {};
   const switches: string[] = [];

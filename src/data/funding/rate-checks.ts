@@ -132,7 +132,11 @@ function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading): void
     paid.filter((each) => each === BASE_IN_PERCENT.rate).length >= paid.length * BASE_IN_PERCENT.shareMin ||
     (median * INTERVAL_MAX_MS) / Math.max(HOUR_MS, usualStepMs(timeMs)) >= MEDIAN_MAX.perEightHours ||
     size > (isLasting ? MEDIAN_MAX.each : SQUEEZE.rateMax);
-  if (isLarge && units.includes(undefined))
+  // A download and Freqtrade write fractions.
+  const isOfExchange =
+    reading.stored.some(({ listed }) => listed?.exchange !== undefined) ||
+    reading.places.every((place) => /-\d+h-funding_rate\./.test(place));
+  if (isLarge && units.includes(undefined) && !isOfExchange)
     log.add(
       "scale",
       position[0],

@@ -11,6 +11,9 @@ import type { Reading } from "../formats/readings.ts";
 import { blocksOf, forEachRow, rewritten, RowSlot, type Spool } from "../series/row-spool.ts";
 import { sortRows } from "../series/sort-rows.ts";
 
+/** So few rows show no spacing. */
+const SPARSE_ROWS_MAX = 10;
+
 /** A stamp that is nearer than this to a full hour means that hour. */
 const LATE_MS = 60_000;
 
@@ -28,8 +31,13 @@ export function settleRates(reading: Reading, options: BarOptions, sort: (readin
     reading.assumptions.add(`Rows without a rate were left out: ${plural(reading.log.drop("empty"), "row")}.`);
   if (intervalMs !== undefined) {
     const rowCount = spool.count;
-    spool = atFundingTimes(spool, reading, intervalMs);
     const length = intervalText(intervalMs);
+    const stepMs = usualStepMs(rateRowsOf(spool).timeMs);
+    if (stepMs >= DAY_MS && intervalMs < DAY_MS && rowCount > SPARSE_ROWS_MAX)
+      throw new UserError(
+        `${reading.places[0]}: its rows are ${intervalText(stepMs)} apart, and funding is paid every ${length}: give a row for each payment, or the sum of each day with --funding-interval 1d`,
+      );
+    spool = atFundingTimes(spool, reading, intervalMs);
     if (spool.count === 0)
       throw new UserError(
         `${reading.places[0]}: has no row at a time that is a multiple of --funding-interval ${length}`,

@@ -9,7 +9,8 @@ const TIME_NAMES = [
   /^(?:(?:gmt|local|utc|close)?time(?:utc|[mun]?s)?|openms|periodend)$/,
 ];
 /** What sources call their `known_at`. */
-const PUBLICATION_NAME = /^(?:published|publication|released?|available)(?:at|date|time)$/;
+const PUBLICATION_NAME =
+  /^(?:publish(?:ed)?|publication|released?|available|fil(?:ed|ing)|announce(?:d|ment))(?:at|date|time)$/;
 /** These may as well name a figure, so their first cell decides. */
 const LOOSE_TIME_NAME = /^(?:day|week|month|quarter|period|ts?|d[st]|epoch|index|indexlevel\d)$|(?:date|time|edat)$/;
 

@@ -1,3 +1,4 @@
+import { UserError } from "../../core/errors.ts";
 import type { Problem } from "../../core/errors.ts";
 import type { Lots, Nanos, Units } from "../../core/units.ts";
 import type { ScopeKind } from "./scope-kind.ts";
@@ -82,6 +83,9 @@ export const LIMITS: readonly LimitEntry[] = Object.entries(table).map(([name, [
   meaning,
 }));
 
+/** An account that counts in a coin may hold less, and limit its loss to a part of one. */
+const FRACTION_CASH_MIN = 500;
+
 /** Each kind of loss can be limited in money and as a share. `defaultPercent` is for a new desk. */
 export const LOSS_LIMITS = {
   dailyLoss: { money: "dailyLossMax", share: "dailyLossShareMax", defaultPercent: 10 },
@@ -109,6 +113,17 @@ export function withSharesNamed<Value>(given: Readonly<Record<string, Value>>): 
     return [loss !== undefined && isPercent ? loss.share : name, value] as const;
   });
   return Object.fromEntries(entries);
+}
+
+/** A number is an amount of money, and one below 1 on a larger account is meant as a share. @throws {UserError} */
+export function checkLossAmounts(limits: Readonly<Record<string, unknown>>, cash: number): void {
+  for (const { money } of Object.values(LOSS_LIMITS)) {
+    const amount = Number(limits[money]);
+    if (amount > 0 && amount < 1 && cash >= FRACTION_CASH_MIN)
+      throw new UserError(
+        `--limit ${money}: ${amount} would be an amount of money: for a share of the equity, write ${Number(`${amount}e2`)}%`,
+      );
+  }
 }
 
 /** A limit to be set, as it comes from a person. */
