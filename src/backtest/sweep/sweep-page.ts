@@ -73,7 +73,7 @@ function mapPanels(sweep: JudgedSweep): Panel[] {
 
 /** They end with the heading of all that follows. */
 function outOfSampleParts(walkForward: WalkForward): string[] {
-  const heading = (text: string): string => `<h2 style="grid-column:1/-1">${text}</h2>`;
+  const heading = (text: string): string => `<header><h2>${text}</h2></header>`;
   const panels = walkForwardPanels(walkForward).map(panelHtml);
   return [heading(OUT_OF_SAMPLE), tilesHtml(outOfSampleRows(walkForward)), ...panels, heading(IN_SAMPLE)];
 }
