@@ -1,3 +1,4 @@
+import { closeProcesses } from "../../backtest/host/close-processes.ts";
 import { availableParallelism } from "node:os";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { BacktestInputs, BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
@@ -58,5 +59,7 @@ export async function withWorkers<Result>(
   } finally {
     bar.clear();
     release();
+    // The process that has read a Python file's `bars` would otherwise last as long as a notebook's engine.
+    closeProcesses(inputs.agent);
   }
 }

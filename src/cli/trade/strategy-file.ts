@@ -158,6 +158,7 @@ export async function openStrategyFile(
   Object.assign(observed, { hasOnBars: hasOnBars(create) });
   const made = makeOnTrial(trial, trial.agents[0], onBarsOf(observed, settings));
   const isOnBars = made.onBars !== undefined;
+  const trainings = trainingsOf(create);
   remoteOf(create)?.close();
   const intervalMs = flags.interval ?? parseInterval(settings?.interval ?? "");
   const source = modulesOf(path)
@@ -199,7 +200,7 @@ export async function openStrategyFile(
     books: settings?.books,
     advisers: settings?.advisers,
     desk: stated,
-    trainings: trainingsOf(create),
+    trainings,
     lacksInterval,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],
