@@ -60,7 +60,7 @@ test.each([
   ["--data okx=BTCUSDT.csv --funding okx=rates.csv", "paper buys.mjs --exchange okx-perp --symbol BTCUSDT"],
   [
     "--data binance=BTCUSDT.csv --data binance-usdm=BTCUSDT.csv --leverage binance-usdm=2 --fee binance=2bp",
-    `${BOTH} --leverage 2 --fee binance=0.02% --fee binance-usdm=0.1%`,
+    `${BOTH} --leverage 2 --fee binance=0.02% --fee binance-usdm=0.05% --maker-fee 0.02%`,
   ],
   ["--data okx-perp=BTCUSDT.csv --data binance-usdm=BTCUSDT.csv --leverage binance-usdm=2", undefined],
   ["--data ACME.csv --leverage 2", "run buys.mjs --symbol ACME --leverage 2"],

@@ -9,7 +9,7 @@ test.each([
   ["paper", 0, "desk: fallkq"],
   ["paper --fee=0.25%", 0, "fees: { makerBps: 25, takerBps: 25 }"],
   ["paper --fee=0 --maker-fee=-1bp", 0, "fees: { makerBps: -1, takerBps: 0 }"],
-  ["paper --maker-fee=1bp", 2, "--maker-fee needs --fee"],
+  ["paper --maker-fee=1bp", 0, "fees: { makerBps: 1, takerBps: 5 }"],
   ["live --fee=1bp", 2, "unknown option"],
   ["live --unchecked-key", 0, "uncheckedKey: true"],
   ["live --orders=rest", 0, "orders: rest"],

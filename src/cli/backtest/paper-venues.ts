@@ -54,7 +54,7 @@ export function paperMarkets(
     alike.length === exchanges.length ? pair : alike.map(({ venue }) => `${pair}@${exchangeOf.get(venue)}`),
   );
   const hasFees = (given.fee ?? given.makerFee) !== undefined;
-  const hasMakerFees = hasFees && places.some(({ makerFee }) => makerFee !== undefined);
+  const hasMakerFees = hasFees && places.map(ratesAt).some(({ maker, taker }) => maker !== taker);
   const hasParts = typeof given.cash === "object" && places.length > 1;
   const plan = {
     exchange: exchanges,
