@@ -80,7 +80,7 @@ test("a backtest names the day from which live's default limits deny its entries
     JSON.stringify(
       (await place.json("backtest", "adds.mjs", "--data", "BTCUSDT.csv", "--no-check", ...more))["findings"],
     );
-  expect(await findings()).toMatch(/stopped new entries on 2024-01-06 .* at least 2 days .* --limit drawdownMax=29%/);
+  expect(await findings()).toMatch(/stopped new entries on 2024-01-06 .* still returns \+35\.8%/);
   expect(await findings("--limit", "drawdownMax=25%")).toMatch(/for drawdown;[^"]*2024-01-06/);
   expect(await findings("--limit", "drawdownMax=29%")).not.toContain("for drawdown");
   place.write(
@@ -91,7 +91,7 @@ test("a backtest names the day from which live's default limits deny its entries
 } });`,
   );
   expect((await run("backtest again.mjs --data BTCUSDT.csv --no-check --json")).stdout).toContain(
-    "the first refused trade would be around 2024-01-08",
+    "stopped new entries on 2024-01-06",
   );
 });
 

@@ -69,7 +69,9 @@ function findingOf(record: BacktestRecord, other: BacktestRecord): Finding {
   const effect = isStopped
     ? `stopped new entries on ${new ReportClock(record).closing(stoppedMs)} (${lossText("drawdown")})`
     : `held entries back (${reachedText(record)})`;
-  const sentence = `In live trading, the default loss limits would have ${effect}. The rerun with these limits returns ${gainOf(other)} instead of ${gainOf(record)}.`;
+  const [limited, free] = [gainOf(other), gainOf(record)];
+  const gain = limited === free ? `still returns ${free}` : `returns ${limited} instead of ${free}`;
+  const sentence = `In live trading, the default loss limits would have ${effect}. The rerun with these limits ${gain}.`;
   return { check: LIVE_LIMITS, severity: "warning", sentence };
 }
 
