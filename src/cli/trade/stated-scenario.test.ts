@@ -166,6 +166,10 @@ test("a loss limit of a fraction of a coin is written in quotes", async () => {
   expect(limitsOf(await start(strategy({ limits: { drawdownMax: "0.15" } })))).toContain("dip drawdownMax=0.15");
 });
 
+test("a fraction as a loss limit on the command line is refused", async () => {
+  await expect(start(strategy(undefined), { limit: ["drawdownMax=0.25"] })).rejects.toThrow("write 25%");
+});
+
 test("the command line holds against the file, and the start says so", async () => {
   const later = { scope: "strategy", limit: "dailyLossMax", value: "none", at: "1h" };
   const desk = {

@@ -1,7 +1,6 @@
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import {
-  checkLossAmounts,
   defaultLossLimits,
   defaultShare,
   LIMITS,
@@ -34,8 +33,6 @@ export function limitsOf(
   terms: ExistingDesk["terms"],
 ): ChosenLimits {
   const given = givenLimits(flags);
-  // An existing desk must start, or its stops would not run.
-  if (terms === undefined) checkLossAmounts(given, flags.cash);
   const defaults = defaultLossLimits(given);
   const losses: Record<string, unknown> = {};
   const switches: string[] = [];

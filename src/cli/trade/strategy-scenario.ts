@@ -16,7 +16,8 @@ import { membersOnDesk } from "./swarm-scenario.ts";
 import { type CashDivision, divisionOf, divisionText, venuesOf } from "./cash-division.ts";
 import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listings.ts";
 import { flagsAt } from "./exchange-options.ts";
-import { limitsOf, orderRateOf } from "./strategy-limits.ts";
+import { checkLossAmounts } from "../../desk/model/limits.ts";
+import { givenLimits, limitsOf, orderRateOf } from "./strategy-limits.ts";
 import { adviceFieldOf } from "./advice-field.ts";
 import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
 import { currencyOf, type ExistingDesk, instrumentsAt, onlyQuote, rateText } from "./desk-currency.ts";
@@ -212,6 +213,8 @@ export function buildScenario(
   flags: StrategyFlags,
   surroundings: Surroundings,
 ): StrategyScenario {
+  // An existing desk must start, or its stops would not run. A file's limits were checked as it was read.
+  if (surroundings.existing?.terms === undefined) checkLossAmounts(givenLimits(flags), flags.cash ?? CASH);
   const built = statedScenario(strategy, flags, (own, limited) =>
     own.swarm === undefined
       ? buildAlone(own, limited, surroundings)
