@@ -44,7 +44,7 @@ def write(body: str = "pass", imports: str = "", name: str = "Mine.py") -> Path:
     return path
 
 
-def start(line: str) -> "subprocess.Popen[str]":
+def start(line: str) -> subprocess.Popen[str]:
     """Both of its streams arrive as `stdout`."""
     command = [sys.executable, "-m", "tradeswarm", *line.split()]
     return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)

@@ -26,7 +26,7 @@ def market(symbol: str = "A", *, split_row: int | None = None) -> MarketRows:
     if split_row is not None:
         close[split_row:] /= 4
     columns = [close * random.uniform(0.995, 1.005, ROWS), close * 1.01, close * 0.99, close, np.ones(ROWS)]
-    numbers = np.array([1_704_067_200_000 + HOUR_MS * np.arange(ROWS), *columns, random.normal(size=ROWS)])
+    numbers = np.array([1_704_067_200_000 + HOUR_MS * np.arange(ROWS), *columns, random.normal(size=ROWS)], np.float64)
     adjustments = [] if split_row is None else [Adjustment(split_row, 0.25, 0, 4)]
     return MarketRows({"symbol": symbol}, ["open", "high", "low", "close", "volume", "mood"], numbers, adjustments)
 

@@ -16,19 +16,19 @@ ZONES = ("America/New_York", "Europe/Berlin", "Europe/London", "Asia/Tokyo", "As
 DAYS = pd.bdate_range("2024-01-01", periods=40)
 
 
-def candles(index: "pd.Index[Any]", closes: Any, gaps: Any = 0) -> pd.DataFrame:
+def candles(index: pd.Index[Any], closes: Any, gaps: Any = 0) -> pd.DataFrame:
     closes = np.round(closes, 2)
     opens = np.round(np.r_[closes[0], closes[:-1]] + gaps, 2)
     prices = {"Open": opens, "High": np.maximum(opens, closes), "Low": np.minimum(opens, closes), "Close": closes}
     return pd.DataFrame({**prices, "Volume": 10**8}, index)
 
 
-def walk(index: "pd.Index[Any]", random: np.random.Generator) -> pd.DataFrame:
+def walk(index: pd.Index[Any], random: np.random.Generator) -> pd.DataFrame:
     closes = 100 * np.exp(random.normal(0, 0.01, len(index)).cumsum())
     return candles(index, closes, random.normal(0, 0.5, len(index)))
 
 
-def rising(index: "pd.Index[Any]") -> pd.DataFrame:
+def rising(index: pd.Index[Any]) -> pd.DataFrame:
     return candles(index, 100.0 + np.arange(len(index)))
 
 

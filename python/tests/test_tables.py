@@ -233,7 +233,7 @@ def _in_this_python(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("_in_this_python")
 def test_the_command_ends_with_code_2_for_a_mistake_and_replays_a_sound_table() -> None:
-    def run(*words: str) -> "subprocess.CompletedProcess[str]":
+    def run(*words: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([*engine_command(), *words], capture_output=True, text=True, check=False)
 
     CANDLES.to_csv("A.csv")

@@ -74,7 +74,7 @@ test("a simulation in Python replays without Python", async () => {
   expect(trial.fillsOf("simulation")).toMatch(/,dip,\d{4}-\d\d-\d\d\n/);
   place.env["TRADESWARM_PYTHON"] = place.file("no-python");
   expect((await place.run("replay", "simulation/latest")).stdout).toMatch(/^equal/);
-  expect((await place.run("run", "dip.py")).stderr).toContain("install Python 3.10 or newer");
+  expect((await place.run("run", "dip.py")).stderr).toContain("install Python 3.14 or newer");
 });
 
 test("the maker's simulation has only passive fills, and replays", async () => {

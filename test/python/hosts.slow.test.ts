@@ -231,6 +231,13 @@ test("history comes whole, however long it is", () => {
   expect(plots?.map(({ value }) => value)).toEqual([4101 * 2051, 4101 * 2052]);
 });
 
+test("a parameter may be annotated with a name that only a type checker knows", () => {
+  const body = ` def __init__(self, size: Unknown = 2): self.size = size
+ def on_bar(self, bar): self.plot("size", self.size)`;
+  const { plots } = inBacktest(pythonAgent(strategy("annotated", body)).create, PRICES, PATIENT);
+  expect(plots?.[0].value).toBe(2);
+});
+
 test.each([
   [" def on_bar(self, bar:", /bad\.py", line 4[^]*SyntaxError/],
   [" def on_barr(self, bar): pass", /no handler on_barr; did you mean on_bar\?/],

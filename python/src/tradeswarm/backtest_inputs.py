@@ -8,6 +8,7 @@ import marshal
 import os
 import pickle
 import sys
+from annotationlib import Format
 from collections.abc import Sized
 from dataclasses import replace
 from pathlib import Path
@@ -27,6 +28,7 @@ import io
 import linecache
 import pickle
 import sys
+from annotationlib import Format
 from pathlib import Path
 
 if sys.version_info[:2] != {version!r}:
@@ -56,7 +58,9 @@ def strategy_path(strategy: StrategySource, folder: Path, *, has_models: bool = 
         ) from error
     loader = _LOADER.format(
         name=strategy.__name__,
-        parameters=", ".join(list(inspect.signature(strategy.__init__).parameters)[1:]),
+        parameters=", ".join(
+            list(inspect.signature(strategy.__init__, annotation_format=Format.STRING).parameters)[1:]
+        ),
         packages=packages,
         version=sys.version_info[:2],
         program=sys.executable,

@@ -34,7 +34,7 @@ __all__ = ["BacktestResult", "SweepResult", "TrainingResult", "backtest", "sweep
 
 
 def backtest(
-    strategy: "StrategySource | Sequence[StrategySource] | Table",
+    strategy: StrategySource | Sequence[StrategySource] | Table,
     data: Data,
     *,
     parameters: Mapping[str, object] | None = None,
@@ -172,7 +172,7 @@ def _listed(strategy: StrategySource | Sequence[StrategySource]) -> list[Strateg
 
 def _run(
     command: str,
-    strategy: "StrategySource | Sequence[StrategySource] | Table | None",
+    strategy: StrategySource | Sequence[StrategySource] | Table | None,
     options: dict[str, Any],
     runs: str | os.PathLike[str],
 ) -> Any:

@@ -78,7 +78,7 @@ def figures(by_label: Mapping[str, str]) -> str:
     return _tiles((label, value, "") for label, value in by_label.items())
 
 
-def amounts(values: "pd.Series[float]") -> str:
+def amounts(values: pd.Series[float]) -> str:
     return figures({str(name).capitalize(): figure(value, "+,.2f") for name, value in values.items()})
 
 
@@ -87,7 +87,7 @@ def table(frame: pd.DataFrame) -> str:
     return rows.to_html(index=False, border=0, na_rep="-", max_rows=_TABLE_ROWS_MAX, escape=True)
 
 
-def held_equity(equity: pd.DataFrame) -> "pd.Series[float] | None":
+def held_equity(equity: pd.DataFrame) -> pd.Series[float] | None:
     """The equity of buying and holding, from a result's table of equity and prices."""
     prices = equity["price"].astype(float) if "price" in equity else None
     if prices is None or prices.isna().all():
@@ -96,7 +96,7 @@ def held_equity(equity: pd.DataFrame) -> "pd.Series[float] | None":
     return held
 
 
-def curve(equity: "pd.Series[float]", title: str = "Equity", held: "pd.Series[float] | None" = None) -> str:
+def curve(equity: pd.Series[float], title: str = "Equity", held: pd.Series[float] | None = None) -> str:
     """`held` is buy and hold at the same times. It is drawn in grey."""
     values = equity.to_numpy(float)
     held_values = np.full(len(values), np.nan) if held is None else held.to_numpy(float)
@@ -167,11 +167,11 @@ def _shown_and_folded(overview: Mapping[str, Any]) -> tuple[pd.DataFrame, pd.Dat
     return findings[are_shown], findings[~are_shown]
 
 
-def _are_shown(findings: pd.DataFrame) -> "pd.Series[bool]":
+def _are_shown(findings: pd.DataFrame) -> pd.Series[bool]:
     return ~findings["severity"].isin(_CALM) | _are_asked_for(findings)
 
 
-def _are_asked_for(findings: pd.DataFrame) -> "pd.Series[bool]":
+def _are_asked_for(findings: pd.DataFrame) -> pd.Series[bool]:
     """The verdict on luck, the rules by which the user's own data counts, and a look-ahead that is not checked."""
     is_of_function = findings["sentence"].str.contains(_STORED.pattern + r"series\.csv: ")
     is_unchecked = (findings["check"] == "look-ahead") & (findings["severity"] == "not checked")

@@ -33,7 +33,7 @@ _LOG_FROM_RATIO = 10
 _LABELS_MAX = 20
 
 
-def backtest_figure(result: "BacktestResult") -> "Figure":
+def backtest_figure(result: BacktestResult) -> Figure:
     has_members = not result.members.empty and not result.member_growth.empty
     closed = result.trades
     heights = [3.2, 1.1, *([1.3] * (not closed.empty)), *([1.8] * has_members)]
@@ -57,7 +57,7 @@ def backtest_figure(result: "BacktestResult") -> "Figure":
     return figure
 
 
-def sweep_figure(result: "SweepResult") -> "Figure":
+def sweep_figure(result: SweepResult) -> Figure:
     figure = _figure(_title(result.best), 7.5)
     scores, equity = figure.subplots(2)
     score = result.variants["score"].astype(float)
@@ -82,7 +82,7 @@ def sweep_figure(result: "SweepResult") -> "Figure":
     return figure
 
 
-def training_figure(result: "TrainingResult") -> "Figure":
+def training_figure(result: TrainingResult) -> Figure:
     figure = _figure(f"{result.model.name}\nVerdict: {result.verdict}", 4.2)
     has_calibration = not result.calibration.empty
     scores, *others = figure.subplots(1, 1 + has_calibration, squeeze=False)[0]
@@ -103,7 +103,7 @@ def training_figure(result: "TrainingResult") -> "Figure":
     return figure
 
 
-def _figure(title: str, height_inches: float) -> "Figure":
+def _figure(title: str, height_inches: float) -> Figure:
     figure = pyplot.figure(figsize=(_WIDTH_INCHES, height_inches), layout="constrained")
     lines = [part for line in title.splitlines() for part in textwrap.wrap(line, _TITLE_CHARS)]
     figure.suptitle("\n".join(lines), x=0.01, horizontalalignment="left", fontsize=11, parse_math=False)
@@ -113,7 +113,7 @@ def _figure(title: str, height_inches: float) -> "Figure":
     return figure
 
 
-def _title(result: "BacktestResult") -> str:
+def _title(result: BacktestResult) -> str:
     overview: Mapping[str, Any] | None = result.overview
     if overview is None:
         return result.run.parent.name
@@ -122,7 +122,7 @@ def _title(result: "BacktestResult") -> str:
     return "\n".join([*origin, f"{overview['title']}, {overview['period']}", *overview["stamps"], verdict])
 
 
-def _draw_equity(axes: "Axes", table: pd.DataFrame, name: str) -> None:
+def _draw_equity(axes: Axes, table: pd.DataFrame, name: str) -> None:
     equity = table["equity"]
     curves = [equity]
     axes.plot(equity, color=_OWN, linewidth=1.4, zorder=3, label=f"{name} {equity.iloc[-1] / equity.iloc[0] - 1:+.1%}")
@@ -141,7 +141,7 @@ def _draw_equity(axes: "Axes", table: pd.DataFrame, name: str) -> None:
     _label(axes, "Equity", ticker.StrMethodFormatter("{x:,.0f}" if high - low >= 20 else "{x:,.2f}"))
 
 
-def _label(axes: "Axes", name: str, numbers: "ticker.Formatter | None" = None) -> None:
+def _label(axes: Axes, name: str, numbers: ticker.Formatter | None = None) -> None:
     axes.set_ylabel(name)
     axes.grid(alpha=0.25)
     axes.set_axisbelow(True)
@@ -150,6 +150,6 @@ def _label(axes: "Axes", name: str, numbers: "ticker.Formatter | None" = None) -
         axes.yaxis.set_major_formatter(numbers)
 
 
-def _name_ticks(axis: Any, values: "pd.Index[Any]", *, offset: float) -> None:
+def _name_ticks(axis: Any, values: pd.Index[Any], *, offset: float) -> None:
     shown = np.arange(0, len(values), -(-len(values) // _LABELS_MAX))
     axis.set_ticks(shown + offset, [str(value) for value in values[shown]], parse_math=False)

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -16,9 +16,9 @@ from .rates import field_with_unit
 from .storage import store, store_together
 from .strategy.pipe import camel
 
-Table: TypeAlias = "pd.DataFrame | pd.Series[Any]"
-Source: TypeAlias = "Table | Mapping[str, Table] | str | os.PathLike[str]"
-Data: TypeAlias = "Source | Sequence[Source]"
+type Table = pd.DataFrame | pd.Series[Any]
+type Source = Table | Mapping[str, Table] | str | os.PathLike[str]
+type Data = Source | Sequence[Source]
 
 _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
 AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")

@@ -69,7 +69,7 @@ def _class_holding(times: Any, symbols: list[str], numbers: Any, has_dates: bool
     return Weights
 
 
-def _rows_of(index: "pd.Index[Any]", known_at: "pd.Index[Any] | None", options: Mapping[str, Any]) -> tuple[Any, Any]:
+def _rows_of(index: pd.Index[Any], known_at: pd.Index[Any] | None, options: Mapping[str, Any]) -> tuple[Any, Any]:
     """Ask the engine, which has the rule for when a value counts. Return the rows, and its other answers."""
     if index.hasnans:
         raise TypeError("weights: expected times as the index, found a missing time")
@@ -85,7 +85,7 @@ def _rows_of(index: "pd.Index[Any]", known_at: "pd.Index[Any] | None", options: 
     return rows.astype("datetime64[ns]"), placed
 
 
-def _texts(index: "pd.Index[Any]", place: str) -> list[str]:
+def _texts(index: pd.Index[Any], place: str) -> list[str]:
     """Times in ISO 8601, with their offsets if they have a zone. A missing one is empty."""
     if isinstance(index, pd.PeriodIndex):
         index = period_ends(index)
@@ -147,7 +147,7 @@ def _numbers(frame: pd.DataFrame) -> Any:
             raise TypeError(f"weights: expected numbers or booleans for {name}, found {kind} values")
     numbers = frame.astype(object).where(frame.notna(), np.nan).to_numpy(float)
     if np.isinf(numbers).any():
-        row, at = np.argwhere(np.isinf(numbers))[0]
+        row, at = np.argwhere(np.isinf(numbers))[0].tolist()
         place = f"{frame.columns[at]} at {frame.index[row]}"
         raise ValueError(f"weights: expected a share of equity or NaN, found {numbers[row, at]} for {place}")
     if np.isnan(numbers).all():

@@ -28,7 +28,7 @@ _MEMBER_COLUMNS_SHOWN = ["weight", "profit", "return", "drawdown", "costs", "cor
 class BacktestResult:
     """Times are in UTC. The frames have the columns of a run's CSV files, in snake_case."""
 
-    performance: "pd.Series[Any]"
+    performance: pd.Series[Any]
     equity: pd.DataFrame
     trades: pd.DataFrame
     fills: pd.DataFrame
@@ -42,13 +42,13 @@ class BacktestResult:
     """What a cell shows first: the verdict, the figures and the curve beside buy and hold, and the heaviest doubts."""
 
     @property
-    def benchmark(self) -> "pd.Series[Any]":
+    def benchmark(self) -> pd.Series[Any]:
         """Buying and holding over the same days, with the strategy's alpha and beta."""
         figures = pd.Series(self.summary["benchmarkPerformance"], dtype=object)
         return figures.set_axis(_snake(figures.index))
 
     @property
-    def with_default_limits(self) -> "pd.Series[Any] | None":
+    def with_default_limits(self) -> pd.Series[Any] | None:
         """`performance` in a rerun under the default loss limits of paper and live. None if they change nothing."""
         rerun = self.summary.get("withDefaultLimits")
         if rerun is None:
@@ -69,7 +69,7 @@ class BacktestResult:
         return _table(path).pivot_table("growth", "time", "member", aggfunc="last") if path.exists() else pd.DataFrame()
 
     @property
-    def maker(self) -> "pd.Series[float]":
+    def maker(self) -> pd.Series[float]:
         """The parts of a market maker's profit that are not zero, and their sum. Empty for any other strategy."""
         found = self.summary.get("maker")
         names = [] if found is None else [*(name for name, units in found["units"].items() if units != 0), "profit"]
@@ -106,7 +106,7 @@ class BacktestResult:
     def by_side(self) -> pd.DataFrame:
         return self._groups("bySide")
 
-    def plot(self) -> "Figure":
+    def plot(self) -> Figure:
         """Draw the equity beside buying and holding, the drawdown and the trades. It needs matplotlib."""
         from .figures import backtest_figure
 
@@ -164,7 +164,7 @@ class SweepResult:
         """The joined test periods of `walk_forward`, with the columns of a backtest's `equity`. None without one."""
         return _table(self.run / "equity.csv").set_index("time") if self.summary["walkForward"] else None
 
-    def plot(self) -> "Figure":
+    def plot(self) -> Figure:
         """Draw the scores by parameter, and the equity of the walk-forward or the best variant. It needs matplotlib."""
         from .figures import sweep_figure
 
@@ -222,7 +222,7 @@ class TrainingResult:
     summary: dict[str, Any]
     """All that `tradeswarm train --json` prints."""
 
-    def plot(self) -> "Figure":
+    def plot(self) -> Figure:
         """Draw the scores of the model and its baselines, and its calibration. It needs matplotlib."""
         from .figures import training_figure
 
@@ -370,7 +370,7 @@ def _table(path: Path) -> pd.DataFrame:
     return table.set_axis(_snake(table.columns), axis="columns")
 
 
-def _times_in_utc(texts: "pd.Series[Any]") -> pd.DatetimeIndex:
+def _times_in_utc(texts: pd.Series[Any]) -> pd.DatetimeIndex:
     """pandas reads a time several times faster without its zone."""
     naive = [text.removesuffix("Z") if isinstance(text, str) else text for text in texts.tolist()]
     return pd.to_datetime(naive, utc=True, format="ISO8601", cache=False)
@@ -385,5 +385,5 @@ def _plots(path: Path) -> pd.DataFrame:
     return table.pivot_table("value", "time", columns, aggfunc="last")
 
 
-def _snake(names: "pd.Index[str]") -> "pd.Index[str]":
+def _snake(names: pd.Index[str]) -> pd.Index[str]:
     return names.str.replace(r"([a-z])([A-Z])", r"\1_\2", regex=True).str.lower()

@@ -50,7 +50,7 @@ def keyword_of(option: str) -> str:
     return _RENAMED.get(option, option.removeprefix("no-").replace("-", "_"))
 
 
-def _respelt(match: "re.Match[str]") -> str:
+def _respelt(match: re.Match[str]) -> str:
     option = match["name"]
     if option is None:
         return match[0]

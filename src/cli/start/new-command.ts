@@ -105,7 +105,7 @@ export function newSwarmCommand(path: string): number {
   const lines = [
     `Wrote ${shellWord(book)} and its members ${members.join(", ")}.`,
     "They are textbook rules, not tuned, and not known to make money.",
-    ...(usesPython ? [] : ["Python 3.10 or newer was not found, so connors is in TypeScript too."]),
+    ...(usesPython ? [] : ["Python 3.14 or newer was not found, so connors is in TypeScript too."]),
     ON_A_SAMPLE,
     nextStep(["backtest", book]),
   ];

@@ -28,7 +28,7 @@ const INHERITED =
   /^(?:PATH|PATHEXT|HOME|USER|USERPROFILE|(?:LOCAL)?APPDATA|SYSTEMROOT|LANG|LC_\w+|TZ|TMPDIR|TE?MP|PYTHON[A-Z]+|PYENV_(?:ROOT|VERSION)|VIRTUAL_ENV|CONDA_PREFIX|(?:DY)?LD_LIBRARY_PATH|CUDA_VISIBLE_DEVICES|\w+_NUM_THREADS)$/i;
 /** It takes the package that came with the engine, so the two always fit and nothing has to be installed. */
 const BOOT = `import sys
-if sys.version_info < (3, 10): sys.exit("tradeswarm needs Python 3.10 or newer, found " + sys.version.split()[0])
+if sys.version_info < (3, 14): sys.exit("tradeswarm needs Python 3.14 or newer, found " + sys.version.split()[0])
 sys.path[:] = [sys.argv.pop(1)] + [folder for folder in sys.path if folder]
 `;
 const SERVE = `from tradeswarm.strategy.process import serve
@@ -101,7 +101,7 @@ export function spawnPython(
     hasEnded = true;
   };
   child.on("error", ({ message }) =>
-    end(`Python cannot be started (${message}): install Python 3.10 or newer, or name it in TRADESWARM_PYTHON`),
+    end(`Python cannot be started (${message}): install Python 3.14 or newer, or name it in TRADESWARM_PYTHON`),
   );
   child.on("close", (code, signal) => end(endText(code, signal, env)));
   return child;

@@ -1,20 +1,15 @@
 """The class that a Freqtrade file derives from, with Freqtrade's defaults, and what the file finds on `self`."""
 
 import math
-from enum import Enum
+from enum import StrEnum
 from typing import Any, NoReturn
 
 from .fates import BOT_METHODS
 from .refusals import NEEDS_HANDLERS, NO_FREQAI, OTHER_CANDLES, absent, refuse
 
 
-class _Word(str, Enum):
-    def __str__(self) -> str:
-        return str(self.value)
-
-
 def _words(name: str, words: str) -> Any:
-    return _Word(name, {word.upper(): word for word in words.split()})  # type: ignore[call-overload]
+    return StrEnum(name, words.upper())
 
 
 RunMode = _words("RunMode", "live dry_run backtest hyperopt util_exchange util_no_exchange plot webserver other")

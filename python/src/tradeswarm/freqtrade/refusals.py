@@ -11,7 +11,7 @@ OTHER_CANDLES = (
 NEEDS_HANDLERS = "write a Strategy with handlers, which sees the account and its trades"
 NO_FREQAI = "FreqAI's models are not trained here"
 
-_raised: list["RefusedError"] = []
+_raised: list[RefusedError] = []
 
 
 class RefusedError(TypeError):

@@ -61,7 +61,7 @@ class Configured:
         check_callbacks(strategy)
         check_other_candles(strategy)
 
-    def variant(self, given: Mapping[str, object], quote: str | None = None) -> "Configured":
+    def variant(self, given: Mapping[str, object], quote: str | None = None) -> Configured:
         return Configured(type(self.strategy), self.hyperopt, given, quote)
 
     def apply_values(self) -> None:

@@ -66,7 +66,7 @@ def _timeframe(strategy: IStrategy, candles: pd.DataFrame) -> str:
     return str(own) if is_own else timeframe_of(step)
 
 
-def _checked(strategy: IStrategy, method: str, frame: object, dates: "pd.Series[Any]") -> pd.DataFrame:
+def _checked(strategy: IStrategy, method: str, frame: object, dates: pd.Series[Any]) -> pd.DataFrame:
     if not isinstance(frame, pd.DataFrame):
         raise TypeError(f"{method}: expected it to return the dataframe, found {type(frame).__name__}")
     if len(frame) != len(dates):
@@ -77,7 +77,7 @@ def _checked(strategy: IStrategy, method: str, frame: object, dates: "pd.Series[
     return frame
 
 
-def _flags(strategy: IStrategy, columns: dict[str, Any], index: "pd.Index[Any]") -> dict[str, Any]:
+def _flags(strategy: IStrategy, columns: dict[str, Any], index: pd.Index[Any]) -> dict[str, Any]:
     """Only 1 is a signal. An exit signal that is not used still holds back an entry on its row."""
     never = pd.Series(False, index)
     enter_long, exit_long, enter_short, exit_short = (

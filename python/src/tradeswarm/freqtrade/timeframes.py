@@ -1,10 +1,10 @@
 """Freqtrade's lengths of candles, such as "5m", and the functions on them that strategies import."""
 
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 _SECONDS = {"M": 2_592_000, "w": 604_800, "d": 86_400, "h": 3_600, "m": 60, "s": 1}
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _FIRST_MONDAY = _EPOCH + timedelta(days=4)
 
 
@@ -34,11 +34,11 @@ def timeframe_to_next_date(timeframe: str, date: datetime | None = None) -> date
 
 def _opening(timeframe: str, date: datetime | None, candles_later: int) -> datetime:
     length = timedelta(seconds=timeframe_to_seconds(timeframe))
-    date = (date or datetime.now(timezone.utc)).astimezone(timezone.utc)
+    date = (date or datetime.now(UTC)).astimezone(UTC)
     if timeframe.endswith("M"):
         months = int(timeframe[:-1])
         year, month = divmod(((12 * date.year + date.month - 1) // months + candles_later) * months, 12)
-        return datetime(year, month + 1, 1, tzinfo=timezone.utc)
+        return datetime(year, month + 1, 1, tzinfo=UTC)
     origin = _FIRST_MONDAY if timeframe.endswith("w") else _EPOCH
     return origin + ((date - origin) // length + candles_later) * length
 

@@ -7,7 +7,7 @@ from datetime import datetime
 from functools import cached_property
 from pathlib import PurePath
 from random import Random
-from typing import Any, ClassVar, Generic, Literal, SupportsFloat, TypeVar
+from typing import Any, ClassVar, Literal, SupportsFloat
 
 from .advisers import Advice, advisers_of, plain_facts
 from .books import Book, Books, Levels, level_rows
@@ -35,17 +35,15 @@ from .values import (
     Trade,
 )
 
-_Value = TypeVar("_Value")
 
-
-class _Yielding(Generic[_Value]):
+class _Yielding[Value]:
     """A property that leaves a strategy free to keep an attribute of its own under the same name."""
 
-    def __init__(self, read: Callable[[Any], _Value]) -> None:
+    def __init__(self, read: Callable[[Any], Value]) -> None:
         self._read = read
         self.__doc__ = read.__doc__
 
-    def __get__(self, strategy: object, _kind: type | None = None) -> _Value:
+    def __get__(self, strategy: object, _kind: type | None = None) -> Value:
         if strategy is None:
             raise AttributeError(self._read.__name__)
         return self._read(strategy)
@@ -62,7 +60,7 @@ class Strategy:
     books: ClassVar[Books | None] = None
     _engine_link: Link
 
-    def __new__(cls, *_given: object, **_parameters: object) -> "Strategy":
+    def __new__(cls, *_given: object, **_parameters: object) -> Strategy:
         raise TypeError(f"the engine makes a strategy: pass the class itself, as in backtest({cls.__name__}, data)")
 
     def on_start(self) -> None:

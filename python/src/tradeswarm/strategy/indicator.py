@@ -5,15 +5,12 @@ from __future__ import annotations
 import math
 import traceback
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypedDict
+from typing import Any, Literal, SupportsFloat, TypedDict, Unpack
 
 from .pipe import fields
 from .series import NOT_READY, Column, Indicator, Lines, Sent, number
 from .texts import Texts
 from .values import Bar, Market
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 __all__ = ["Declarations", "Indicator", "IndicatorOptions", "Lines", "number"]
 

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import Unpack
 
 from .indicator import Declarations, Indicator, IndicatorOptions
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 class Indicators(Declarations):

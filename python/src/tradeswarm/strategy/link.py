@@ -1,9 +1,9 @@
 """What the engine has told one strategy, and the way to ask it for more."""
 
 import json
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from random import Random
-from typing import Any, TypeVar
+from typing import Any
 
 from .books import Book, book_of
 from .histories import Histories
@@ -14,7 +14,6 @@ from .state import bytes_of, check_json, restored
 from .turns import Turn
 from .values import FLAT, Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent, make_tuple, name_of
 
-_Report = TypeVar("_Report", Fill, Order, OrderEvent)
 _FLAT_ROW = [0, 0, 0, None, None]
 _PACKED: dict[str, Any] = {"holdings": {}}
 """Stands for the event of a packed turn."""
@@ -72,7 +71,7 @@ class Link:
 
     def now(self) -> datetime:
         if self._origin is None:
-            self._origin = datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=self.call("origin"))
+            self._origin = datetime.fromtimestamp(0, UTC) + timedelta(milliseconds=self.call("origin"))
         return self._origin + timedelta(microseconds=self.now_ns() // 1000)
 
     def check_turn(self) -> None:
@@ -227,6 +226,6 @@ class Link:
             bar.funding_paid = float(row[10])
         return bar
 
-    def report(self, kind: type[_Report], given: dict[str, Any]) -> _Report:
+    def report[Report: (Fill, Order, OrderEvent)](self, kind: type[Report], given: dict[str, Any]) -> Report:
         given["market"] = self.markets[given["market"]]
         return kind._make(given.get(camel(name)) for name in kind._fields)

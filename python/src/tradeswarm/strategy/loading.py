@@ -5,6 +5,7 @@ import importlib.util
 import inspect
 import os
 import sys
+from annotationlib import Format
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import ModuleType
@@ -74,7 +75,9 @@ def check_parameters(kind: type[Strategy], parameters: Mapping[str, object]) -> 
         for name in sorted(parameters.keys() - set(names)):
             hint = "; give --limit positionsMax" if name == "max_open_trades" else _hint(name, names)
             raise TypeError(f"{kind.__name__} has no parameter {name}{hint}")
-    known = {} if kind.__init__ is object.__init__ else inspect.signature(kind.__init__).parameters
+    # An annotation may name what is imported only for a type checker.
+    signature = inspect.signature(kind.__init__, annotation_format=Format.STRING)
+    known = {} if kind.__init__ is object.__init__ else signature.parameters
     takes_any = any(each.kind is each.VAR_KEYWORD for each in known.values())
     for name, value in parameters.items():
         if name not in known and not takes_any:

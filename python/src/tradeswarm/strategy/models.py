@@ -40,7 +40,7 @@ class Model:
         """All outputs for one row of your own, which may hold NaN."""
         try:
             values = [float(each) for each in row]
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise TypeError(f"predict: expected one flat row of numbers, found {row!r:.200}") from None
         outputs = self._call("predict", [each if math.isfinite(each) else json.dumps(each) for each in values])
         return [float(each) for each in outputs]

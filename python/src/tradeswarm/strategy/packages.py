@@ -49,7 +49,7 @@ def imported_packages(files: Sequence[Path]) -> dict[str, str]:
 def _imports_of(file: Path) -> Iterator[str]:
     try:
         tree = ast.parse(file.read_bytes())
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         # If it matters, loading the strategy shows it with a traceback.
         return
     for node in ast.walk(tree):

@@ -5,22 +5,21 @@ from __future__ import annotations
 import math
 import operator
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, NamedTuple, SupportsFloat, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple, SupportsFloat
 
 from .pipe import camel
 
 if TYPE_CHECKING:
     from .indicator import Declarations
 
-_Result = TypeVar("_Result")
 NOT_READY = -1.0
 
 
-def _left(combine: Callable[[float, float], _Result]) -> Callable[[Lines, SupportsFloat], _Result]:
+def _left[Result](combine: Callable[[float, float], Result]) -> Callable[[Lines, SupportsFloat], Result]:
     return lambda self, other: combine(self.value, float(other))
 
 
-def _right(combine: Callable[[float, float], _Result]) -> Callable[[Lines, SupportsFloat], _Result]:
+def _right[Result](combine: Callable[[float, float], Result]) -> Callable[[Lines, SupportsFloat], Result]:
     return lambda self, other: combine(float(other), self.value)
 
 

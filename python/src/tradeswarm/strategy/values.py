@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Literal, NamedTuple, NoReturn, TypedDict
 
 Side = Literal["buy", "sell"]
@@ -10,7 +10,7 @@ OrderType = Literal["limit", "market", "stop", "stopLimit"]
 Amount = float | str
 """A number is rounded: a price to the nearest tick, a quantity down to the lot. Text must fit the grid exactly."""
 
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 make_tuple = tuple.__new__
 """A named tuple's own constructor is written in Python, and takes several times as long."""
 FLAT = (0.0, 0.0, 0.0, None, None)

@@ -190,7 +190,7 @@ class _Trial:
             full = whole.other_columns[name]
             rows = np.flatnonzero(differences(values, full[: len(values)]) & ~_is_rounding(values, full))
             if len(rows) > 0:
-                row = rows[-1]
+                row = int(rows[-1])
                 self.leaking_columns[name] = (
                     f"for {candles.symbols[0]} at {candles.index[row]} it is {full[row]:.10g}, "
                     f"but {values[row]:.10g} without the rows after {candles.index[last_row]}"

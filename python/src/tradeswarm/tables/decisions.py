@@ -41,7 +41,7 @@ class Decisions:
         changes[has_weights] = (np.diff(values[has_weights], axis=0, prepend=0) != 0).any(axis=1)
         return {"has weights": has_weights.astype(float), "changes": changes}
 
-    def first_difference(self, whole: "Decisions", from_row: int, tolerance: float) -> Difference | None:
+    def first_difference(self, whole: Decisions, from_row: int, tolerance: float) -> Difference | None:
         """Among its rows from that one on. Rows count from the first of all candles."""
         own = self._values[from_row - self._first_row :]
         others = whole._values[from_row : from_row + len(own)]
@@ -55,7 +55,7 @@ class Decisions:
             what = f"the weight of {self._symbols[column]}"
         else:
             what = f"{(*FLAGS, *PRICES)[column]} of {self._symbols[0]}"
-        is_flag = self._signals is not None and column < len(FLAGS)
+        is_flag = self._signals is not None and int(column) < len(FLAGS)
         return Difference(
             what, from_row + int(row), _text(others[row, column], is_flag), _text(own[row, column], is_flag)
         )

@@ -124,7 +124,7 @@ class Signals:
             )
         return values
 
-    def _aligned(self, name: str, given: "pd.Series[Any]", may_lack_rows: bool) -> "pd.Series[Any]":
+    def _aligned(self, name: str, given: pd.Series[Any], may_lack_rows: bool) -> pd.Series[Any]:
         index = self._index
         rows = index.get_indexer(given.index)
         if (is_odd := (rows < 0) | given.index.duplicated()).any():
@@ -154,7 +154,7 @@ def _columns_of(returned: object) -> dict[str, Any]:
     return columns
 
 
-def _is_counted(index: "pd.Index[Any]") -> bool:
+def _is_counted(index: pd.Index[Any]) -> bool:
     """As after `reset_index`, or in a Series that was made from an array."""
     return pd.api.types.is_integer_dtype(index) and index.is_monotonic_increasing
 

@@ -36,7 +36,7 @@ class TableStrategy(Strategy):
     """What its user raises to get a longer window."""
     _time_zone: ClassVar[str | None] = None
     """The zone of its candles' index, if that is not the market's."""
-    _shared_columns: "SharedColumns"
+    _shared_columns: SharedColumns
 
     def shared(self, function: Callable[..., Any], *given: object, **options: object) -> Any:
         """Call a function once for all variants of a sweep, as in `self.shared(talib.SMA, "close", 20)`.

@@ -30,7 +30,7 @@ def weights_of(returned: object, cut: Cut, symbols: list[str]) -> Weights:
     except (TypeError, ValueError) as error:
         raise TypeError(f"weights: expected numbers ({error})") from None
     if np.isinf(given).any():
-        row, column = np.argwhere(np.isinf(given))[0]
+        row, column = np.argwhere(np.isinf(given))[0].tolist()
         place = f"{returned.columns[column]} at {returned.index[row]}"
         raise ValueError(f"weights: expected a share of equity or NaN, found {given[row, column]} for {place}")
 
@@ -58,7 +58,7 @@ def _columns_of(returned: pd.DataFrame, symbols: list[str]) -> list[int]:
     return [places[name] for name in returned.columns]
 
 
-def _rows_of(returned: pd.DataFrame, index: "pd.Index[pd.Timestamp]") -> NDArray[np.intp]:
+def _rows_of(returned: pd.DataFrame, index: pd.Index[pd.Timestamp]) -> NDArray[np.intp]:
     times = returned.index
     if len(times) == 0:
         return np.zeros(0, np.intp)
