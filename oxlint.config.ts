@@ -53,8 +53,13 @@ export default defineConfig({
     "unicorn/no-array-reverse": "off",
     "unicorn/no-array-sort": "off",
     "unicorn/no-new-array": "off",
-    // fast-check is used by its default export, `fc`, everywhere.
+    // ccxt is used by its default export, as its own manual does.
     "import/no-named-as-default-member": "off",
+    // `void` lets a short handler drop the value of any expression, and not only that of a call.
+    "typescript/no-meaningless-void-operator": "off",
+    // These two object to assertions, which are allowed above, and to Node's own types of `process`.
+    "typescript/no-unsafe-never": "off",
+    "typescript/no-unsafe-class-instance-assignment": "off",
     // The compiler checks returns, and it knows when a switch is exhaustive.
     "typescript/consistent-return": "off",
     // It is about windows; ours are worker threads.

@@ -11,7 +11,7 @@ import { SlowestFiles } from "./scripts/slowest-files.ts";
 import type { Suite } from "./scripts/suites/suites.ts";
 import { ALL_TESTS, SOAK } from "./scripts/suites/suites.ts";
 
-const NODE_MAJOR_MIN = 24;
+const NODE_MAJOR_MIN = 26;
 
 // The suite starts child processes with its own Node, so an older one would fail far from the cause.
 if (Number(process.versions.node.split(".")[0]) < NODE_MAJOR_MIN) {

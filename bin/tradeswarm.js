@@ -5,7 +5,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { fileURLToPath } from "node:url";
 
-const NODE_MAJOR_MIN = 24;
+const NODE_MAJOR_MIN = 26;
 const EXIT_USAGE = 2;
 const LINGER_MS = 2_000;
 const LOOK_MS = 100;

@@ -1,5 +1,5 @@
 # From the root of a checkout: docker build -f ops/Dockerfile -t tradeswarm:0.4.0 .
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit
@@ -12,7 +12,7 @@ RUN node scripts/build-package.ts
 RUN npm pkg delete scripts devDependencies peerDependenciesMeta peerDependencies.solc peerDependencies.@foundry-rs/anvil \
     && npm prune --ignore-scripts --no-audit
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 WORKDIR /app
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/dist dist

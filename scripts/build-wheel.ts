@@ -19,7 +19,7 @@ import { PACKAGE_ROOT, WHEEL_FOLDER } from "../src/store/installation.ts";
 //   node scripts/build-wheel.ts [FOLDER]
 
 interface Platform {
-  /** The wheel's tag. Its version is the oldest system that runs Node 24. */
+  /** The wheel's tag. Its version is the oldest system that runs Node 26. */
   readonly tag: string;
   /** How `@node-rs/crc32` names its binary. */
   readonly crc32: string;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 // vitest.config.ts says when there is one. Where a property fails without, fast-check prints the seed to set.
 const seed = process.env["TRADESWARM_PROPERTY_SEED"];

@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 60
     # The parts install Debian's packages, and the fleet tests make network namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     strategy:
       fail-fast: false
@@ -56,5 +56,6 @@ jobs:
           fetch-depth: 0 # The upgrade test checks out the first release.
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory '*'
-      - run: apt-get update && apt-get install -y python3-pip python3-venv
+      - run: micromamba create -y -q -p /opt/python -c conda-forge "python=$(cat .python-version)" pip
+      - run: echo /opt/python/bin >>"$GITHUB_PATH"
       - run: .ci/run ${{ matrix.part }}

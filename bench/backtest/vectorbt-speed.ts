@@ -119,7 +119,7 @@ export function vectorbtRun(data: string, variants: readonly Variant[]): Omit<Co
   if (peer === undefined) return undefined;
   for (const [i, { performance }] of variants.entries()) {
     const ours = [performance.trades, performance.fees, (performance.totalReturn ?? NaN) * CASH];
-    const isEqual = ours[0] > 0 && ours.every((value, at) => Math.abs(value - peer.results[i][at]) < 0.01);
+    const isEqual: boolean = ours[0] > 0 && ours.every((value, at) => Math.abs(value - peer.results[i][at]) < 0.01);
     ok(
       isEqual,
       `averages of ${lengths[i].join(" and ")}: trades, fees and profit are ${ours.join(", ")}, but ${peer.results[i].join(", ")} in vectorbt`,

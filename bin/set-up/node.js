@@ -9,9 +9,9 @@ import { fileURLToPath } from "node:url";
 import { runNpm, say, SetUpError } from "./programs.js";
 import { inTurn } from "./turn.js";
 
-const NODE_MAJOR_MIN = 24;
+const NODE_MAJOR_MIN = 26;
 /** The version in package-lock.json, with which the tests run. */
-export const NODE_VERSION = "24.24.0";
+export const NODE_VERSION = "26.15.1";
 export const NODE_FILE = process.platform === "win32" ? "node.exe" : "node";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));

@@ -22,5 +22,5 @@ def test_refuses_an_old_node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) ->
     node.write_text("#!/bin/sh\necho v20.1.0\n")
     node.chmod(0o755)
     monkeypatch.setenv("TRADESWARM_NODE", str(node))
-    with pytest.raises(EngineNotFoundError, match=r"needs Node 24 or newer, but .* is Node 20\. Name a newer one"):
+    with pytest.raises(EngineNotFoundError, match=r"needs Node 26 or newer, but .* is Node 20\. Name a newer one"):
         engine_command()

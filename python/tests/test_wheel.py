@@ -109,7 +109,7 @@ def test_an_optional_package_is_found_where_the_advice_puts_it(machine: Machine)
     machine.run("tradeswarm audit A.sol")
 
 
-def test_under_node_20_it_fetches_node_24_once(machine: Machine) -> None:
+def test_under_node_20_it_fetches_node_26_once(machine: Machine) -> None:
     subprocess.run(["npm", "install", "--prefix", "old", "--no-audit", "node@20"], check=True)
     old = Path("old/node_modules/node/bin").resolve()
     for program in ("npm", "sh"):
@@ -117,7 +117,7 @@ def test_under_node_20_it_fetches_node_24_once(machine: Machine) -> None:
     # npm needs this machine's settings to reach the registry.
     variables = {**os.environ, "PATH": str(old), "TRADESWARM_NODE_FOLDER": "node"}
     first = machine.run("tradeswarm new strategy dip", 0, **variables)
-    assert re.match(r"tradeswarm: this is Node 20\.\S+, so fetching Node 24", first)
+    assert re.match(r"tradeswarm: this is Node 20\.\S+, so fetching Node 26", first)
     data = shlex.quote(str(ROOT / "examples/synthetic-1d.csv"))
     backtest = f"tradeswarm backtest dip.ts --data {data} --interval 1d --no-check --json --quiet"
     assert json.loads(machine.run(backtest, 0, **variables))["performance"]["trades"] > 100
@@ -127,7 +127,7 @@ def test_without_node_it_names_a_command_that_works(machine: Machine) -> None:
     venv.create("fresh", symlinks=True, with_pip=True)
     subprocess.run(["fresh/bin/pip", "install", "-q", "--no-index", "--no-compile", machine.wheel], check=True)
     refusal = machine.run("fresh/bin/tradeswarm --version", code=2, PATH="")
-    (command,) = re.findall(r"^error: .*needs Node 24 or newer, but none was found.*\n  (.+)\n$", refusal)
+    (command,) = re.findall(r"^error: .*needs Node 26 or newer, but none was found.*\n  (.+)\n$", refusal)
     subprocess.run(command, shell=True, check=True)
     version = machine.run("fresh/bin/tradeswarm --version", PATH="")
     assert machine.wheel.name.startswith(f"tradeswarm-{version.strip()}-")

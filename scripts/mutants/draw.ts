@@ -42,6 +42,7 @@ async function mutantsOf(area: Area, path: string, content: string): Promise<Mut
     plugins: null,
     excludedMutations: [],
     ignorers: [],
+    legacyDecorators: false,
   });
   const lineStarts = [0, ...[...content.matchAll(/\n/g)].map(({ index }) => index + 1)];
   return mutants.map(({ location: { start, end }, mutatorName, replacement }) => {

@@ -4,7 +4,7 @@ import { madeUpProject } from "./made-up-project.ts";
 import { filesWithQuickSize, soakFiles } from "./suite-files.ts";
 
 const EXTENT = 'import { extent } from "./testing/extent.ts";\n';
-const FAST_CHECK = 'import fc from "fast-check";\n';
+const FAST_CHECK = 'import * as fc from "fast-check";\n';
 
 const PROJECT = {
   "src/plain.test.ts": 'import { a } from "./a.ts"; // A quick look at the soak.',

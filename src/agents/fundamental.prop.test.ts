@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { MeanRevertingPath } from "./fundamental.ts";
@@ -13,13 +13,13 @@ const timeNs = fc.oneof(
   fc.integer({ min: 0, max: 3_600 * 1024 }).map((part) => Math.floor(part * 976_562.5)),
 );
 
-test("the value at a time depends on seed, name and time, not on what was asked before", () => {
-  fc.assert(
+test("the value at a time depends on seed, name and time, not on what was asked before", async () => {
+  await fc.assert(
     fc.property(
       fc.nat(),
       fc.string(),
       fc.uniqueArray(timeNs, { minLength: 1, maxLength: 30 }),
-      fc.infiniteStream(fc.boolean()),
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
       (seed, name, times, choices) => {
         const options = { ...START, seed, name };
         const alone = times.map((time) => new MeanRevertingPath(options).valueAt(time));
@@ -43,9 +43,9 @@ test("paths differ by seed and by name", () => {
   expect(at(1, "A")).toBe(at(1, "A"));
 });
 
-test("nearby times have nearby values: the path has no jumps at the edges of seconds or parts", () => {
+test("nearby times have nearby values: the path has no jumps at the edges of seconds or parts", async () => {
   const path = new MeanRevertingPath({ ...START, seed: 1, name: "A" });
-  fc.assert(
+  await fc.assert(
     fc.property(timeNs, (time) => {
       // Inside a part the path is straight, so a nanosecond changes it by a millionth of what a part does.
       expect(Math.abs(path.valueAt(time + 1) - path.valueAt(time))).toBeLessThan(1e-5);

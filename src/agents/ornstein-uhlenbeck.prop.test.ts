@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { bridgeOver, decayOver, varianceOver } from "./ornstein-uhlenbeck.ts";
@@ -10,8 +10,8 @@ const process = fc.record({
 const durationNs = fc.double({ min: 1, max: 1e12, noNaN: true });
 
 describe("the Ornstein-Uhlenbeck process", () => {
-  test("two steps are one: decay multiplies, and the first step's variance decays in the second", () => {
-    fc.assert(
+  test("two steps are one: decay multiplies, and the first step's variance decays in the second", async () => {
+    await fc.assert(
       fc.property(process, durationNs, durationNs, (ou, first, second) => {
         const decay = decayOver(ou, second);
         expect(decayOver(ou, first) * decay).toBeCloseTo(decayOver(ou, first + second), 12);
@@ -21,8 +21,8 @@ describe("the Ornstein-Uhlenbeck process", () => {
     );
   });
 
-  test("a bridge is what the two ends leave open: with the end's own variance it gives the middle's", () => {
-    fc.assert(
+  test("a bridge is what the two ends leave open: with the end's own variance it gives the middle's", async () => {
+    await fc.assert(
       fc.property(process, durationNs, (ou, whole) => {
         const { weight, variance } = bridgeOver(ou, whole);
         const half = decayOver(ou, whole / 2);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { DecimalOrder } from "../agents/new-order.ts";
 import { extent } from "../testing/extent.ts";
@@ -38,8 +38,8 @@ const change = fc.tuple(qty, fc.option(fc.record({ price, qty }))).map(
 );
 const turns = fc.array(fc.tuple(bar, fc.array(fc.oneof(order, order, change), { maxLength: 4 })), { minLength: 2 });
 
-test("random orders keep the position limit and the volume, add up to the equity, and ignore later bars", () => {
-  fc.assert(
+test("random orders keep the position limit and the volume, add up to the equity, and ignore later bars", async () => {
+  await fc.assert(
     fc.property(turns, fc.constantFrom(200, 10_000), (given, cash) => {
       const [rows, script] = [given.map(([row]) => row), given.map(([, steps]) => steps)];
       const options = { cash, leverage: 10, fee: 0.004, limits: { positionLotsMax: 15 } };

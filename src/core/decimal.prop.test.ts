@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { DecimalError, decimalGrid, formatOnGrid, GRID_SCALE_MAX, parseDecimal, parseOnGrid } from "./decimal.ts";
@@ -19,8 +19,8 @@ const decimalText = fc
 const numberLike = fc.string({ unit: fc.constantFrom(..."0123456789..--+eE ,_xNa\u0000\u0663"), maxLength: 60 });
 
 describe("decimal text", () => {
-  test("every count of steps is read back from its text, with or without trailing zeros", () => {
-    fc.assert(
+  test("every count of steps is read back from its text, with or without trailing zeros", async () => {
+    await fc.assert(
       fc.property(safeInteger, anyGrid, fc.nat({ max: 4 }), (steps, grid, zeroes) => {
         const text = formatOnGrid(steps, grid);
         const padded = zeroes === 0 ? text : `${text}${text.includes(".") ? "" : "."}${"0".repeat(zeroes)}`;
@@ -30,8 +30,8 @@ describe("decimal text", () => {
     );
   });
 
-  test("a text is read exactly or refused, in agreement with rational arithmetic", () => {
-    fc.assert(
+  test("a text is read exactly or refused, in agreement with rational arithmetic", async () => {
+    await fc.assert(
       fc.property(decimalText, anyGrid, (text, grid) => {
         const { units, scale } = parseDecimal(text);
         const numerator = units * 10n ** BigInt(grid.scale);
@@ -49,8 +49,8 @@ describe("decimal text", () => {
     );
   });
 
-  test("any text gives a safe integer or a DecimalError", () => {
-    fc.assert(
+  test("any text gives a safe integer or a DecimalError", async () => {
+    await fc.assert(
       fc.property(fc.oneof(numberLike, fc.string()), anyGrid, (text, grid) => {
         const found = read(text, grid);
         if (typeof found === "number") {
@@ -64,8 +64,8 @@ describe("decimal text", () => {
     );
   });
 
-  test("any text gives a grid or a DecimalError", () => {
-    fc.assert(
+  test("any text gives a grid or a DecimalError", async () => {
+    await fc.assert(
       fc.property(fc.oneof(numberLike, decimalText, fc.string()), (text) => {
         try {
           expect(decimalGrid(decimalGrid(text).text)).toEqual(decimalGrid(text));

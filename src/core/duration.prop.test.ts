@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { formatDuration, formatTimeOfDay, parseDuration, parseTimeOfDay } from "./duration.ts";
@@ -10,8 +10,8 @@ const durationNs = fc
   .map(([magnitude, mantissa]) => Math.floor(mantissa * 2 ** magnitude));
 
 describe("durations", () => {
-  test("a formatted duration is parsed as the same nanoseconds", () => {
-    fc.assert(
+  test("a formatted duration is parsed as the same nanoseconds", async () => {
+    await fc.assert(
       fc.property(fc.oneof(durationNs, fc.maxSafeNat()), (ns) => {
         expect(parseDuration(formatDuration(ns))).toBe(ns);
       }),
@@ -19,8 +19,8 @@ describe("durations", () => {
     );
   });
 
-  test("a formatted duration is short and has no unit with amount 0", () => {
-    fc.assert(
+  test("a formatted duration is short and has no unit with amount 0", async () => {
+    await fc.assert(
       fc.property(durationNs, (ns) => {
         const text = formatDuration(ns);
         expect(text.length).toBeLessThanOrEqual("104d23h59m59.999999999s".length);
@@ -30,9 +30,9 @@ describe("durations", () => {
     );
   });
 
-  test("any text is parsed as whole nanoseconds or undefined", () => {
+  test("any text is parsed as whole nanoseconds or undefined", async () => {
     const text = fc.string({ unit: fc.constantFrom(..."0123456789.dhmsun -"), maxLength: 24 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(text, fc.string()), (candidate) => {
         const ns = parseDuration(candidate);
         expect(ns === undefined || (Number.isSafeInteger(ns) && ns >= 0)).toBe(true);
@@ -42,8 +42,8 @@ describe("durations", () => {
   });
 });
 
-test("a formatted time of day is parsed as the same nanoseconds", () => {
-  fc.assert(
+test("a formatted time of day is parsed as the same nanoseconds", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: NS_PER_DAY - 1 }), (ns) => {
       expect(parseTimeOfDay(formatTimeOfDay(ns, 9))).toBe(ns);
     }),

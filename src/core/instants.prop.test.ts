@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { earlierNs, laterNs, NEVER_NS } from "./instants.ts";
 
-test("no whole time lies between a time and the next one", () => {
+test("no whole time lies between a time and the next one", async () => {
   const edges = fc.tuple(fc.bigInt(52n, 61n), fc.bigInt(-600n, 600n)).map(([power, offset]) => (1n << power) + offset);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(edges, fc.bigInt(0n, BigInt(NEVER_NS))).map(Number), (timeNs) => {
       let next = BigInt(timeNs);
       while (Number(next) === timeNs) next++;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { plainDecimal } from "./plain-decimal.ts";
@@ -29,8 +29,8 @@ test.each(["", ".", "-", "e5", "1e", "1e401", "1e-401", "1e-999999999", "0x10", 
   },
 );
 
-test("every float64 is written without an exponent and read back as itself", () => {
-  fc.assert(
+test("every float64 is written without an exponent and read back as itself", async () => {
+  await fc.assert(
     fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
       const plain = plainDecimal(String(value)) ?? "none";
       expect(plain).toMatch(/^-?\d+(\.\d*[1-9])?$/);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DAY_MS, HOUR_MS, intervalText, MONTH_MS, parseFixedInterval, parseInterval } from "./bar-interval.ts";
 import { clockMsOf, TradingDays } from "./trading-days.ts";
@@ -43,11 +43,11 @@ test.each([
   expect([textOf(startMs), textOf(endMs)]).toEqual(bounds);
 });
 
-test("bars divide time without a gap or an overlap, and consist of the candles that an exchange is asked for", () => {
+test("bars divide time without a gap or an overlap, and consist of the candles that an exchange is asked for", async () => {
   const near = fc.constantFrom(SPRING_MS, AUTUMN_MS, msOf("02-29T00:00"));
   const interval = fc.constantFrom("5m", "7m", "45m", "1h", "90m", "2h", "4h", "7h", "1d", "1w", "1mo");
   const market = fc.constantFrom(...Object.values(MARKETS));
-  fc.assert(
+  await fc.assert(
     fc.property(market, interval, near, fc.integer({ min: -DAY_MS, max: DAY_MS }), (days, text, nearMs, shiftMs) => {
       const lengthMs = parseInterval(text) ?? NaN;
       const bar = days.periodOf(nearMs + shiftMs, lengthMs);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { RandomStream } from "../core/random.ts";
@@ -85,8 +85,8 @@ function follow(pair: Pair, { do: what, draw }: { do: string; draw: number }): v
 }
 
 describe("EventQueue against a sorted list", () => {
-  test("any mix of pushing, popping and canceling, with many equal times and stale handles", () => {
-    fc.assert(
+  test("any mix of pushing, popping and canceling, with many equal times and stale handles", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const pair = new Pair();
         for (const one of steps) follow(pair, one);

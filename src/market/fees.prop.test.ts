@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { feeOf } from "./fees.ts";
@@ -18,8 +18,8 @@ const notional = fc.oneof(fc.maxSafeNat(), fc.constantFrom(...EDGES), fc.integer
 /** One below a multiple of a million, where a quotient could be rounded up to the next integer. */
 const justBelow = fc.integer({ min: 1, max: 9_007_199_254 }).map((millions) => millions * 1_000_000 - 1);
 
-test("a fee is the exact product, rounded down", () => {
-  fc.assert(
+test("a fee is the exact product, rounded down", async () => {
+  await fc.assert(
     fc.property(fc.oneof(notional, justBelow), rate, (units, millionths) => {
       expect(BigInt(feeOf(units, millionths))).toBe((BigInt(units) * BigInt(millionths)) / 1_000_000n);
     }),
@@ -27,8 +27,8 @@ test("a fee is the exact product, rounded down", () => {
   );
 });
 
-test("a rebate is the negative of the fee at the same rate", () => {
-  fc.assert(
+test("a rebate is the negative of the fee at the same rate", async () => {
+  await fc.assert(
     fc.property(notional, rate, (units, millionths) => {
       expect(feeOf(units, -millionths) + feeOf(units, millionths)).toBe(0);
     }),
@@ -43,8 +43,8 @@ const parts = fc
     return { whole, parts: places.slice(1).map((place, index) => place - places[index]) };
   });
 
-test("fees of the parts add up to no more than the fee of the whole, so a reserve covers every sequence of fills", () => {
-  fc.assert(
+test("fees of the parts add up to no more than the fee of the whole, so a reserve covers every sequence of fills", async () => {
+  await fc.assert(
     fc.property(parts, rate, (cut, millionths) => {
       const sum = cut.parts.reduce((total, part) => total + BigInt(feeOf(part, millionths)), 0n);
       expect(sum).toBeLessThanOrEqual(BigInt(feeOf(cut.whole, millionths)));
@@ -53,8 +53,8 @@ test("fees of the parts add up to no more than the fee of the whole, so a reserv
   );
 });
 
-test("the reserve released for a fill covers the fill and its fee, whatever remains", () => {
-  fc.assert(
+test("the reserve released for a fill covers the fill and its fee, whatever remains", async () => {
+  await fc.assert(
     fc.property(notional, fc.double({ min: 0, max: 1, noNaN: true }), rate, (whole, share, millionths) => {
       const part = Math.floor(whole * share);
       const before = BigInt(whole) + BigInt(feeOf(whole, millionths));
@@ -64,8 +64,8 @@ test("the reserve released for a fill covers the fill and its fee, whatever rema
   );
 });
 
-test("a maker's rebate is covered by the taker's fee in the same trade", () => {
-  fc.assert(
+test("a maker's rebate is covered by the taker's fee in the same trade", async () => {
+  await fc.assert(
     fc.property(notional, rate, rate, (units, taker, share) => {
       const maker = -Math.min(share, taker);
       expect(feeOf(units, taker) + feeOf(units, maker)).toBeGreaterThanOrEqual(0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import type { Venue } from "../market/venue.ts";
@@ -94,8 +94,8 @@ function describeReport(words: Int32Array, at: number): string {
 }
 
 describe("one account at two venues", () => {
-  test("never has more at stake than it owns, under any duplication and reordering of commands", () => {
-    fc.assert(
+  test("never has more at stake than it owns, under any duplication and reordering of commands", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom("unique ids", "no rules"),
         arrivals(fc.oneof(buy, buy, cancel, replace, sell)),
@@ -112,8 +112,8 @@ describe("one account at two venues", () => {
     );
   });
 
-  test("spends its balance once: an order passes exactly if the free balance covers it", () => {
-    fc.assert(
+  test("spends its balance once: an order passes exactly if the free balance covers it", async () => {
+    await fc.assert(
       fc.property(arrivals(buy), (sent) => {
         const floor = openFloor("unique ids");
         const used = [new Set<number>(), new Set<number>()];
@@ -137,8 +137,8 @@ describe("one account at two venues", () => {
     );
   });
 
-  test("makes one order of a command that arrives any number of times, even after the order is done", () => {
-    fc.assert(
+  test("makes one order of a command that arrives any number of times, even after the order is done", async () => {
+    await fc.assert(
       fc.property(arrivals(fc.oneof(buy, cancel, sell)), (sent) => {
         const floor = openFloor("unique ids");
         const accepted = new Set<string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { NaiveLedger } from "../testing/naive-ledger.ts";
@@ -144,8 +144,8 @@ const operations: fc.Arbitrary<Command>[] = [
 ];
 
 describe("the ledger", () => {
-  test("agrees with a map of bigints, up to the limit of the supply", () => {
-    fc.assert(
+  test("agrees with a map of bigints, up to the limit of the supply", async () => {
+    await fc.assert(
       fc.property(fc.commands(operations, { maxCommands: 60, size: "+1" }), (commands) => {
         fc.modelRun(() => {
           const ledger = new Ledger(ASSETS);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { CommandWord, writeCancel, writeOwnerCommand, writeReplace, writeSubmit } from "./command.ts";
@@ -58,8 +58,8 @@ describe("a command sets every word of its record", () => {
   });
 });
 
-test("every expiry time is read back from the record unchanged", () => {
-  fc.assert(
+test("every expiry time is read back from the record unchanged", async () => {
+  await fc.assert(
     fc.property(fc.double(), (time) => {
       const order = { instrument: 0, owner: 0, orderId: 0, flags: 0, priceTicks: 0, qtyLots: 0, expireTimeNs: time };
       const { expireTimeNs } = written((memory, doubles) => writeSubmit(memory, doubles, AT, order));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { InvariantError } from "../core/assert.ts";
@@ -46,11 +46,11 @@ test("an asset's smallest unit is fine enough for every instrument that trades o
   expect([table.indexOf("ETH"), table.indexOf("EUR")]).toEqual([2, -1]);
 });
 
-test("a tick, a lot and a minimum keep their value in the common unit, or are refused as too large", () => {
+test("a tick, a lot and a minimum keep their value in the common unit, or are refused as too large", async () => {
   const grid = fc.constantFrom("0.01", "1", "0.0005", "25", "0.25", "0.000001", "100");
   const code = fc.constantFrom("A", "B", "C");
   const pair = fc.tuple(code, code, grid, grid).filter(([base, quote]) => base !== quote);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pair, { minLength: 1, maxLength: 5 }), (pairs) => {
       const instruments = pairs.map(([base, quote, tick, lot]) => instrument(base, quote, tick, lot));
       const table = new AssetTable(instruments);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import {
@@ -25,8 +25,8 @@ const orderFlags = fc.record({
   selfTradePrevention: fc.constantFrom(...Object.values(SelfTradePrevention)),
 });
 
-test("packed flags are unpacked unchanged, and no other bits are set", () => {
-  fc.assert(
+test("packed flags are unpacked unchanged, and no other bits are set", async () => {
+  await fc.assert(
     fc.property(orderFlags, (flags) => {
       const word = packFlags(flags);
       const unpacked = {
@@ -64,8 +64,8 @@ test.each([
   expect(packFlags(flags)).toBe(word);
 });
 
-test("each field of a flags word is read without its other bits", () => {
-  fc.assert(
+test("each field of a flags word is read without its other bits", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), (word) => {
       expect(sideOf(word)).toBe(word & 1);
       expect(orderTypeOf(word)).toBe((word >>> 1) & 3);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../core/random.ts";
@@ -89,8 +89,8 @@ function stageOf(seed: number, transport: "reliable" | "datagram"): { stage: Net
 
 const SEEDS = fc.integer({ min: 0, max: 1_000_000_000 });
 
-test("datagrams: each is delivered or counted as dropped, and all holds end", () => {
-  fc.assert(
+test("datagrams: each is delivered or counted as dropped, and all holds end", async () => {
+  await fc.assert(
     fc.property(SEEDS, (seed) => {
       const { stage } = stageOf(seed, "datagram");
       stage.run();
@@ -103,10 +103,10 @@ test("datagrams: each is delivered or counted as dropped, and all holds end", ()
   );
 });
 
-test("streams: messages arrive once and in order, and missing ones were abandoned by the sender", () => {
+test("streams: messages arrive once and in order, and missing ones were abandoned by the sender", async () => {
   const drawn = extent({ quick: 6, suite: 60 });
   let repeated = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(SEEDS, (seed) => {
       const { stage, pairs } = stageOf(seed, "reliable");
       stage.run();
@@ -126,8 +126,8 @@ test("streams: messages arrive once and in order, and missing ones were abandone
   expect(repeated).toBeGreaterThan((1_000 * drawn) / 60);
 });
 
-test("a run interrupted anywhere and resumed equals the uninterrupted run", () => {
-  fc.assert(
+test("a run interrupted anywhere and resumed equals the uninterrupted run", async () => {
+  await fc.assert(
     fc.property(SEEDS, fc.integer({ min: 1, max: 400 }), (seed, slice) => {
       const whole = stageOf(seed, "reliable").stage.run();
       const { stage } = stageOf(seed, "reliable");

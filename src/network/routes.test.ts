@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../core/random.ts";
@@ -37,8 +37,8 @@ function shortest(places: number, links: readonly RoutedLink[]): number[][] {
   return cost;
 }
 
-test("every route is a shortest path, also after links were cut", () => {
-  fc.assert(
+test("every route is a shortest path, also after links were cut", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 9 }), fc.integer({ min: 0, max: 1_000_000 }), (places, seed) => {
       const random = RandomStream.named(seed, "test", "graph");
       const links = Array.from({ length: 3 * places }, () =>

@@ -27,8 +27,8 @@ test("a later result does not overwrite an earlier one's number", () => {
 });
 
 test("only versions of Node that are known to be sound go without the flag", () => {
-  const versions = ["24.3.0", "24.21.0", "24.24.0", "25.9.0", "26.2.0", "26.15.1", "27.0.0"];
-  expect(versions.filter((version) => !mayHaveCompilerFault(version))).toEqual(["24.24.0", "26.15.1", "27.0.0"]);
+  const versions = ["25.9.0", "26.2.0", "26.15.1", "27.0.0"];
+  expect(versions.filter((version) => !mayHaveCompilerFault(version))).toEqual(["26.15.1", "27.0.0"]);
 });
 
 test("each process of the program avoids the fault", () => {

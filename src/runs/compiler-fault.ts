@@ -8,9 +8,8 @@ export function avoidCompilerFault(): void {
   if (mayHaveCompilerFault(process.versions.node)) setFlagsFromString("--no-maglev-escape-analysis");
 }
 
-/** The fault shows in Node 24.21 and 25.9, and is mended in 24.24 and 26.15. Versions before those count as faulty. */
+/** The fault is mended in Node 26.15. All versions before that count as faulty. */
 export function mayHaveCompilerFault(nodeVersion: string): boolean {
   const [major, minor] = nodeVersion.split(".").map(Number);
-  if (major === 24) return minor < 24;
-  return major === 25 || (major === 26 && minor < 15);
+  return major < 26 || (major === 26 && minor < 15);
 }

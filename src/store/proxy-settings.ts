@@ -29,8 +29,6 @@ export function readProxySettings(env: Environment): ProxySettings | undefined {
   const plain = addressOf(env, "HTTP_PROXY");
   const secure = addressOf(env, "HTTPS_PROXY") ?? plain;
   if (secure === undefined) return undefined;
-  if (!("setGlobalProxyFromEnv" in process.getBuiltinModule("node:http")))
-    throw new UserError(`HTTP_PROXY and HTTPS_PROXY need Node 24.14 or newer, and this is ${process.version}`);
 
   // A proxy elsewhere cannot reach this machine, so it is exempt unless the user has chosen among its ports.
   const namesLocalPort = exempt.some((entry) => LOOPBACK.some((host) => entry.startsWith(`${host}:`)));

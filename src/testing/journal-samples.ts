@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { RECORD_WORDS } from "../model/record.ts";
 import { MemorySource } from "./memory-source.ts";

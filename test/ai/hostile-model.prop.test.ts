@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { TOOL_NAMES } from "../../src/agents/ai/tools/tool.ts";
@@ -98,7 +98,7 @@ test("no sequence of tool calls passes a limit, leaves a position without a stop
   askEvenInStandstill();
   const reached = new Set<string>();
   const path = fc.array(fc.integer({ min: 99_000, max: 101_000 }), { minLength: 9, maxLength: 9 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(reply, { minLength: 1, maxLength: DECISIONS, size: "max" }),
     path,
     // A thin book fills entries and exits in parts.

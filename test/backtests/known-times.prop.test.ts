@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { defineAgent } from "../../src/agents/define-agent.ts";
@@ -149,7 +149,7 @@ async function profitOf(given: Case): Promise<{ earned: number; seen: number; ro
 
 test("a column that holds the move of a period under that period's label earns nothing", async () => {
   await fc.assert(
-    fc.asyncProperty(drawn, async (given) => {
+    fc.property(drawn, async (given) => {
       const { earned, seen, rows } = await profitOf(given);
       expect(earned).toBe(0);
       // The last row of a day may be overtaken by the first of the next.

@@ -205,7 +205,7 @@ test("coins that Bybit has lent are not the account's", async () => {
 test.each(["sec1", "pkcs8"] as const)("Coinbase's key signs from one line of %s", async (type) => {
   const venue = await startVenue("coinbase");
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
-  const secret = String(privateKey.export({ type, format: "pem" })).replaceAll("\n", String.raw`\n`);
+  const secret = privateKey.export({ type, format: "pem" }).replaceAll("\n", String.raw`\n`);
   venue.answers
     .set("GET /api/v3/brokerage/transaction_summary", {})
     .set("GET /api/v3/brokerage/accounts", { accounts: [] });

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { runBridge } from "../../src/lab/bridge/run.ts";
@@ -18,9 +18,10 @@ const fault = fc.oneof(
 );
 
 test.each(SEEDS)("the sum is conserved with a fault in every other block, seed %i", async (seed) => {
-  const events = fc
-    .sample(fault, { seed, numRuns: 10 })
-    .map((each, index) => ({ ...each, at: 60 * (2 * index + (seed % 2)) }));
+  const events = (await fc.sample(fault, { seed, numRuns: 10 })).map((each, index) => ({
+    ...each,
+    at: 60 * (2 * index + (seed % 2)),
+  }));
   const { problems, transfers } = await runBridge({ ...SHORT, events });
   expect(problems).toEqual([]);
   expect(transfers.filter(({ outcome }) => outcome === "arrived")).toHaveLength(2);

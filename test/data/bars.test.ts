@@ -1,7 +1,7 @@
 import { utimesSync } from "node:fs";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { tableFromArrays, tableToIPC } from "@uwdata/flechette";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { HOUR_MS } from "../../src/data/time/bar-time.ts";
@@ -161,9 +161,9 @@ test("the byte scanner agrees with the text reader", async () => {
   const date = fc.date({ min: new Date(1e12), max: new Date(T), noInvalidDate: true });
   const time = fc.tuple(date, fc.constantFrom(10, 16, 19, 21, 23), fc.constantFrom("", "Z", "-05:30", "x"));
   const number = fc.stringMatching(/^\d{0,12}\.?\d{0,12}$/);
-  const rows = fc
-    .sample(fc.tuple(time, number, number), 2_000)
-    .map(([[day, length, zone], price, qty]) => [day.toISOString().slice(0, length) + zone, price, qty]);
+  const rows = (await fc.sample(fc.tuple(time, number, number), { numRuns: 2_000 })).map(
+    ([[day, length, zone], price, qty]) => [day.toISOString().slice(0, length) + zone, price, qty],
+  );
   const read = (separator: string): Promise<Bars> =>
     openBars(fileOf([["time", "price", "qty"], [T, 1, 1], ...rows].map((row) => row.join(separator)).join("\n")));
   expect(rowsOf(await read(","))).toEqual(rowsOf(await read(", ")));

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { dateDay, tableFromArrays, tableToIPC, timestamp, TimeUnit } from "@uwdata/flechette";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
@@ -118,7 +118,7 @@ test.each([`${PLAIN}\n`, HEADLINES, JSON_LINES])(
 
 test("a damaged text gives finite rows or an error that names the file", async () => {
   await fc.assert(
-    fc.asyncProperty(mutated(TEXTS), fc.boolean(), async (text, isFollowed) => {
+    fc.property(mutated(TEXTS), fc.boolean(), async (text, isFollowed) => {
       const outcome = await moodsOf(fileOf(text), { isFollowed }).catch((error: unknown) => {
         if (!(error instanceof UserError)) throw error;
         return [error.message];

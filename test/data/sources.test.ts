@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
@@ -178,7 +178,7 @@ test("any JSON is read, or refused with a message", async () => {
   );
   const value = fc.constantFrom(START_MS, 1, -1, null, "close", "2024-01-16", SHORT, LISTS);
   await fc.assert(
-    fc.asyncProperty(fc.object({ key, values: [value], maxDepth: 3 }), async (document) => {
+    fc.property(fc.object({ key, values: [value], maxDepth: 3 }), async (document) => {
       const outcome = await openBars(fileOf(JSON.stringify(document))).catch((error: unknown) => error);
       expect(outcome).toSatisfy((found) => found instanceof UserError || !(found instanceof Error));
     }),
@@ -247,7 +247,7 @@ test("no volume costs a price", async () => {
   };
   const volumes = fc.array(fc.constantFrom(...Object.entries(meanings)), { minLength: 2 });
   await fc.assert(
-    fc.asyncProperty(volumes, fc.constantFrom(HEADER, ""), async (entries, header) => {
+    fc.property(volumes, fc.constantFrom(HEADER, ""), async (entries, header) => {
       const rows = entries.map(([text], i) => `${weekday(i)},20,24.5,19,23,${text}`);
       const bars = await openBars(fileOf([header, ...rows].join("\n").trim()));
       expect(rowsOf(bars).map((row) => row.slice(4))).toEqual(entries.map(([, volume]) => [23, volume]));

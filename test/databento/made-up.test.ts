@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { zstdCompressSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
 import { UserError } from "../../src/core/errors.ts";
@@ -206,8 +206,8 @@ function decodeInPieces(bytes: Buffer, size: number): unknown[] {
   }
 }
 
-test("damaged bytes decode alike in pieces of any size", () => {
-  fc.assert(
+test("damaged bytes decode alike in pieces of any size", async () => {
+  await fc.assert(
     fc.property(damaged, fc.integer({ min: 1, max: 99 }), (bytes, size) => {
       expect(decodeInPieces(bytes, size)).toEqual(decodeInPieces(bytes, bytes.length));
     }),
@@ -217,7 +217,7 @@ test("damaged bytes decode alike in pieces of any size", () => {
 
 test("a damaged file is read, or refused with a message", () =>
   fc.assert(
-    fc.asyncProperty(damaged, async (bytes) => {
+    fc.property(damaged, async (bytes) => {
       const path = folderOf({ "a.dbn": [bytes] });
       for (const read of [() => recordingOf(path), () => openUniverse([path])])
         await read().catch((error: unknown) => expect(error).toBeInstanceOf(UserError));

@@ -113,7 +113,7 @@ describe("an installed package under an old Node", () => {
   test("says so if there is no npm", async () => {
     place.env["PATH"] = "";
     const { code, stderr } = await start(LAUNCH_UNDER_OLD_NODE).ended;
-    expect(stderr).toMatch(/cannot start npm .*, or install Node 24 yourself\.\n$/);
+    expect(stderr).toMatch(/cannot start npm .*, or install Node 26 yourself\.\n$/);
     expect(code).toBe(2);
   });
 

@@ -103,7 +103,7 @@ test.each(["hmac", "rsa", "ed25519"])("@binance/spot runs a session with an %s k
   const pair = kind === "rsa" ? generateKeyPairSync("rsa", { modulusLength: 2_048 }) : generateKeyPairSync("ed25519");
   const { apiKey, secret } = exchange.account(
     kind,
-    kind === "hmac" ? {} : { publicKey: pair.publicKey.export({ type: "spki", format: "pem" }).toString() },
+    kind === "hmac" ? {} : { publicKey: pair.publicKey.export({ type: "spki", format: "pem" }) },
   );
   const key = {
     apiKey,

@@ -1,6 +1,6 @@
 import { appendFileSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import type { FixMessage } from "../../src/fix/message.ts";
 import { MemoryStore } from "../../src/fix/sequence-store.ts";
@@ -180,9 +180,9 @@ test("random requests never stop the exchange, leave no funds locked, and replay
   const seen = new Set<string | undefined>();
   const termsOf = (report: FixMessage): string =>
     [55, 167, 54, 59, 18].map((tag) => `${tag}=${report.get(tag) ?? ""}`).join(" ");
-  for (const [id, [kind, pick, product, side, newType, limit, stop, more]] of fc
-    .sample(step, { seed: 1, numRuns: 300 })
-    .entries()) {
+  for (const [id, [kind, pick, product, side, newType, limit, stop, more]] of (
+    await fc.sample(step, { seed: 1, numRuns: 300 })
+  ).entries()) {
     const old = kind === "D" ? undefined : [...open.values()].at(pick % open.size);
     const type = Number(old?.get(40) ?? newType);
     const terms = old ? `41=${old.get(11)} ${termsOf(old)}` : `55=BTCUSDT ${product} 54=${side} ${more}`;

@@ -10,7 +10,7 @@ async function venue() {
   const { exchange, alice, bob } = await scene({ fixPort: 0, log: (text) => log.push(text) });
   const { publicKey, privateKey } = generateKeyPairSync("ed25519");
   const { apiKey } = exchange.account("alice", {
-    publicKey: String(publicKey.export({ type: "spki", format: "pem" })),
+    publicKey: publicKey.export({ type: "spki", format: "pem" }),
   });
   const binance = ({ senderCompId = "DESK", ...terms }: Partial<InitiatorTerms> = {}, key = privateKey) => {
     const logonFields = ({ sendingTime }: { sendingTime: string }) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ROUTES } from "../../src/exchange/gateway.ts";
 import type { Body } from "../../src/testing/test-exchange.ts";
@@ -22,7 +22,7 @@ const ODD = [
 
 test("random requests keep the accounts exact, and a restart finds them unchanged", async () => {
   const { exchange, alice, bob } = await scene({ limits: 1e6 });
-  const draws = fc.sample(fc.noBias(fc.nat()), 100_000);
+  const draws = await fc.sample(fc.noBias(fc.nat()), { numRuns: 100_000 });
   const pick = <Item>(...items: Item[]): Item => items[draws.pop()! % items.length];
   let orderId = 1;
   for (let step = 0; step < 3_000; step++) {

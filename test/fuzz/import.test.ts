@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
@@ -55,9 +55,9 @@ describe("lines with random changes", () => {
     ["Binance", [...WHOLE_RECORDING, ...FUTURES_LINES], parseBinanceLine],
     ["LOBSTER messages", MESSAGES, parseLobsterMessage],
     ["LOBSTER books", BOOKS, (line) => parseLobsterLevels(line, 2)],
-  ])("of %s are read or refused with a reason, and never throw", (_, lines, parse) => {
+  ])("of %s are read or refused with a reason, and never throw", async (_, lines, parse) => {
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(mutated(lines), (line) => {
         const result = parse(line);
         if ("code" in result) {
@@ -85,7 +85,7 @@ describe("recordings with random changes", () => {
   test("of Binance give a dataset, with every line counted, or an error that can be mended", async () => {
     let imported = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.oneof(fc.constantFrom(...WHOLE_RECORDING), mutated(WHOLE_RECORDING)), {
           minLength: 1,
           maxLength: 30,
@@ -111,7 +111,7 @@ describe("recordings with random changes", () => {
     const rows = (texts: readonly string[]) =>
       fc.array(fc.oneof(fc.constantFrom(...texts), mutated(texts)), { maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(rows(MESSAGES), rows(BOOKS), async (messages, books) => {
+      fc.property(rows(MESSAGES), rows(BOOKS), async (messages, books) => {
         const name = (content: string) => `ACME_2024-01-16_34200000_57600000_${content}_2.csv`;
         const zip = zipOf({ [name("message")]: messages.join("\n"), [name("orderbook")]: books.join("\n") });
         const summary = await importBytes(zip);
@@ -130,16 +130,11 @@ describe("recordings with random changes", () => {
       maxLength: 3,
     });
     await fc.assert(
-      fc.asyncProperty(
-        changes,
-        fc.integer({ min: 1, max: whole.length }),
-        fc.boolean(),
-        async (bytes, length, isCut) => {
-          const altered = Buffer.from(whole);
-          for (const { at, byte } of bytes) altered[at] = byte;
-          await importBytes(isCut ? altered.subarray(0, length) : altered);
-        },
-      ),
+      fc.property(changes, fc.integer({ min: 1, max: whole.length }), fc.boolean(), async (bytes, length, isCut) => {
+        const altered = Buffer.from(whole);
+        for (const { at, byte } of bytes) altered[at] = byte;
+        await importBytes(isCut ? altered.subarray(0, length) : altered);
+      }),
       { numRuns: extent({ suite: 60, soak: 240 }) },
     );
   });

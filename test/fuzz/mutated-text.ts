@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** One change of a text, at a place given as a share of its length. */
 interface Change {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
@@ -34,9 +34,9 @@ const TEXTS = [
 /** Agents that a world is made of at most here: a mutation may well ask for a million. */
 const AGENTS_MADE_MAX = 5_000;
 
-test("a broken scenario is refused with line and column, and one that is not refused can be run", () => {
+test("a broken scenario is refused with line and column, and one that is not refused can be run", async () => {
   let made = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(mutated(TEXTS), (text) => {
       let scenario;
       try {

@@ -65,14 +65,14 @@ test.for([
 test.for([
   ["the tarball", project],
   ["git", fromGit],
-] as const)("from %s, a backtest runs under Node 20, which fetches Node 24 once", async ([, place]) => {
+] as const)("from %s, a backtest runs under Node 20, which fetches Node 26 once", async ([, place]) => {
   const backtest = `backtest ${INSTALLED}/examples/strategies/dip.ts --data ${INSTALLED}/examples/synthetic-1d.csv --interval 1d --no-check`;
   place.env["TRADESWARM_NODE_FOLDER"] = place.file("node");
   await resultIn(place, backtest.split(" "));
-  expect(existsSync(place.file("node")), "Node 24 needs no other").toBe(false);
+  expect(existsSync(place.file("node")), "Node 26 needs no other").toBe(false);
 
   const first = await underNode20(place, `npx tradeswarm ${backtest} --json`);
-  expect(first.stderr).toMatch(/^tradeswarm: this is Node 20\.\S+, so fetching Node 24\.\S+ with npm, once/);
+  expect(first.stderr).toMatch(/^tradeswarm: this is Node 20\.\S+, so fetching Node 26\.\S+ with npm, once/);
   expect((JSON.parse(first.stdout) as { performance: { trades: number } }).performance.trades).toBeGreaterThan(100);
 
   const second = await underNode20(place, "npx tradeswarm new agent later");
@@ -103,7 +103,7 @@ test("strict TypeScript accepts every module, an agent and a program that uses t
     ),
   ];
   const compiler = join(ROOT, "node_modules", "typescript", "bin", "tsc");
-  const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2024", "--types", "node"];
+  const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2026", "--types", "node"];
   expect(inProject(process.execPath, compiler, ...options, ...files)).toBe("");
 });
 

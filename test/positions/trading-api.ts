@@ -5,21 +5,23 @@
 //     submit.timeInForce=IOC     one of the words that a field takes
 //     exits.stopLoss             a field of a nested object, whichever call it is given to
 import { fileURLToPath } from "node:url";
-import { API, SignatureKind } from "typescript/unstable/sync";
-import type { Checker, Type } from "typescript/unstable/sync";
+import { API, ModuleKind, SignatureKind } from "typescript/sync";
+import type { Checker, Type } from "typescript/sync";
 import { assert } from "../../src/core/assert.ts";
 
 const PORT = fileURLToPath(new URL("../../src/agents/port.ts", import.meta.url));
-/** It exists only for the compiler, which then reads no more than the types need. */
-const CONFIG = fileURLToPath(new URL("./tsconfig.api.json", import.meta.url));
-const COMPILER_OPTIONS = { strict: true, module: "nodenext", lib: ["es2024"], types: [], noEmit: true };
 
 /** All parts of the agent that a strategy's handlers get. @param isOpaque whether to leave out what lies within a part */
 export function declaredParts(isOpaque: (part: string) => boolean): Set<string> {
-  const config = JSON.stringify({ compilerOptions: COMPILER_OPTIONS, files: [PORT] });
-  const api = new API({ fs: { readFile: (path) => (path === CONFIG ? config : undefined) } });
+  const api = new API();
   try {
-    const [{ checker, program }] = api.updateSnapshot({ openProjects: [CONFIG] }).getProjects();
+    const program = api.createProgram([PORT], {
+      strict: true,
+      module: ModuleKind.NodeNext,
+      lib: ["es2026"],
+      types: [],
+    });
+    const { checker } = program.getProject();
     const file = program.getSourceFile(PORT);
     const module = file && checker.getSymbolAtLocation(file);
     const agent = module && checker.getMemberInModuleExports(module, "RunningAgent");

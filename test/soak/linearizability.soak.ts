@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { checkLinearizability } from "../../src/testing/linearizability/check-linearizability.ts";
@@ -31,12 +31,12 @@ for (const seed of seeds) {
   });
 }
 
-function expectAgreement<State, Input, Output>(
+async function expectAgreement<State, Input, Output>(
   model: Model<State, Input, Output>,
   histories: fc.Arbitrary<History<Input, Output>>,
   seed: number,
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(histories, (history) => {
       expect(checkerFault(model, history, checkLinearizability(model, history))).toBeUndefined();
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
@@ -80,7 +80,7 @@ describe.each(["spot", "contract"] as const)("a budget, %s", (kind) => {
     expect([desk.trades[0][0], ...desk.accounts.map((account) => account.lots)]).toEqual(["1: buy 94", 0, lots]);
   });
 
-  test("holds against any orders and crashes, by the exchange's own books", () => {
+  test("holds against any orders and crashes, by the exchange's own books", async () => {
     const order = fc.record({
       market: fc.nat(1),
       side: fc.constantFrom("buy" as const, "sell" as const),
@@ -89,7 +89,7 @@ describe.each(["spot", "contract"] as const)("a budget, %s", (kind) => {
     });
     let most = 0;
     const closes = fc.array(fc.array(order, { minLength: 1, maxLength: 5 }), { minLength: 5, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(closes, fc.nat(120), (orders, diesAfter) => {
         const steps: Steps = {};
         for (const [at, some] of orders.entries())

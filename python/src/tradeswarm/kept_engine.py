@@ -109,7 +109,7 @@ class KeptEngine:
         self._process.returncode = 0
 
 
-_engines: "weakref.WeakSet[KeptEngine]" = weakref.WeakSet()
+_engines: weakref.WeakSet[KeptEngine] = weakref.WeakSet()
 _idle: KeptEngine | None = None
 _lock = threading.Lock()
 

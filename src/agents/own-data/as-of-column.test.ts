@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
@@ -23,7 +23,7 @@ function searched(rows: readonly Row[], closeMs: number): KnownValue | undefined
   return last && { value: last.value, sinceMs: versions[0].knownMs };
 }
 
-test("a column answers as a search of all rows does, in whatever order rows and closes come", () => {
+test("a column answers as a search of all rows does, in whatever order rows and closes come", async () => {
   const row = fc.record({
     timeMs: fc.nat(6),
     knownMs: fc.nat(12),
@@ -34,7 +34,7 @@ test("a column answers as a search of all rows does, in whatever order rows and 
     size: "medium",
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.integer({ min: 1, max: 9 }), fc.array(fc.nat(13), { minLength: 3 }), (all, batch, closes) => {
       const column = new AsOfColumn();
       for (let at = 0; at < all.length; at += batch) {

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { MovingSum } from "./moving-sum.ts";
 
-test("is the sum of the last numbers", () => {
-  fc.assert(
+test("is the sum of the last numbers", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 20 }), fc.array(fc.integer()), (length, values) => {
       const moving = new MovingSum(length);
       for (const [index, value] of values.entries()) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RecentVolume } from "./recent-volume.ts";
@@ -6,8 +6,8 @@ import { RecentVolume } from "./recent-volume.ts";
 const WINDOW = 60_000;
 const SLOT = WINDOW / 60;
 
-test("holds what was traded in the last window, exact to one slot", () => {
-  fc.assert(
+test("holds what was traded in the last window, exact to one slot", async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         fc.record({

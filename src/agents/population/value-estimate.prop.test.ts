@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import type { OrnsteinUhlenbeck } from "../ornstein-uhlenbeck.ts";
@@ -49,8 +49,8 @@ function solve(matrix: readonly (readonly number[])[], right: readonly number[])
 }
 
 describe("ValueEstimate", () => {
-  test("gives what Gaussian regression over all observations gives", () => {
-    fc.assert(
+  test("gives what Gaussian regression over all observations gives", async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.record({

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Exits } from "../../desk/model/exits.ts";
 import { requestOf } from "../../agents/order-request.ts";
@@ -66,9 +66,9 @@ const order: fc.Arbitrary<NewOrder> = fc.oneof(
   fc.record({ side, qtyLots: distance, orderType: fc.constant("stop"), triggerTicks: near, trailTicks: distance }),
 );
 
-test("a bar up to the band's edges changes nothing, and one that goes three ticks beyond an edge does", () => {
+test("a bar up to the band's edges changes nothing, and one that goes three ticks beyond an edge does", async () => {
   let bands = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(order, near, fc.constantFrom(-1, 1), (given, reachTicks, direction) => {
       const { venue, play, stateOf } = venueAfter(given, reachTicks);
       const band = { lowTicks: NaN, highTicks: NaN, untilNs: NaN };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Market } from "../../agents/market.ts";
 import { HOUR_MS, periodInUtc } from "../../core/bar-interval.ts";
@@ -17,8 +17,8 @@ const bars = barsOfArrays("BTC", { time: OPENINGS, close: OPENINGS.map((_, row) 
 const market = { symbol: "BTC" } as Market;
 const hours = fc.noBias(fc.integer({ min: -10, max: 28_000 }));
 
-test("a cursor begins at the first row from its time on, wherever that lies", () => {
-  fc.assert(
+test("a cursor begins at the first row from its time on, wherever that lies", async () => {
+  await fc.assert(
     fc.property(hours, (hour) => {
       const fromMs = FIRST_MS + hour * HOUR_MS;
       expect(new BarCursor(bars, fromMs).openMs).toBe(OPENINGS.find((ms) => ms >= fromMs) ?? Infinity);
@@ -27,7 +27,7 @@ test("a cursor begins at the first row from its time on, wherever that lies", ()
   );
 });
 
-test("the bars before a start are whole and the last ones, also just after a long pause", () => {
+test("the bars before a start are whole and the last ones, also just after a long pause", async () => {
   const terms = { bars, actions: [], periodOf: periodInUtc } as unknown as MarketTerms;
   const afterPause = fc.integer({ min: 7_990, max: 8_200 });
   const wanted = fc.record({
@@ -35,7 +35,7 @@ test("the bars before a start are whole and the last ones, also just after a lon
     rows: fc.constantFrom(1, 4),
     count: fc.integer({ min: 1, max: 60 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(wanted, ({ hour, rows, count }) => {
       const startMs = FIRST_MS + hour * HOUR_MS;
       const intervalMs = rows * HOUR_MS;
@@ -52,7 +52,7 @@ test("the bars before a start are whole and the last ones, also just after a lon
   );
 });
 
-test("they are adjusted for the splits and dividends that follow them, and for no earlier one", () => {
+test("they are adjusted for the splits and dividends that follow them, and for no earlier one", async () => {
   const actions = Array.from({ length: 400 }, (_, at) => ({
     timeMs: OPENINGS[45 * at + 1],
     split: at % 5 === 0 ? 2 : 1,
@@ -60,7 +60,7 @@ test("they are adjusted for the splits and dividends that follow them, and for n
   }));
   const terms = { bars, actions, periodOf: periodInUtc } as unknown as MarketTerms;
   const closeAt = (row: number) => 100 + (row % 97);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 100, max: 17_999 }), fc.integer({ min: 1, max: 100 }), (end, count) => {
       const expected = Array.from({ length: count }, (_, at) => {
         const row = end - count + at;

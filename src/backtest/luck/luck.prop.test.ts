@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { DAY_MS } from "../../core/bar-interval.ts";
@@ -31,7 +31,7 @@ const cases = fc.record({
 test("a test that stops has the verdict of the full test, at the first round at which it can, on any threads", async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(cases, async ({ outcomes, totalReturn, doubted, lanes }) => {
+    fc.property(cases, async ({ outcomes, totalReturn, doubted, lanes }) => {
       let runs = 0;
       const luckOf = (all: readonly LuckOutcome[], more: Partial<LuckTest> = {}): Promise<Luck> =>
         testLuck({

@@ -85,7 +85,7 @@ export interface LuckTest {
 
 /** Counts the histories without an edge on which the same strategy or search does as well. */
 export async function testLuck(test: LuckTest): Promise<Luck> {
-  const { period, seed, histories, withPremises = (counted) => counted } = test;
+  const { period, seed, histories, withPremises = (counted: Luck): Luck => counted } = test;
   const lack = lackOfHistory(period, test.barMs, LUCK_DAYS_MIN);
   const recipes = Array.from({ length: test.histories }, (_, at): HistoryRecipe => {
     return { kind: "flipped", seed, number: at + 1, fromMs: period.startMs };
@@ -102,7 +102,7 @@ export async function testLuck(test: LuckTest): Promise<Luck> {
 
 /** A result that beats luck is never stopped, so its p-value is that of all histories. */
 async function runUntilSettled(recipes: readonly HistoryRecipe[], test: LuckTest): Promise<LuckOutcome[]> {
-  const { lanes = 1, withPremises = (counted) => counted } = test;
+  const { lanes = 1, withPremises = (counted: Luck): Luck => counted } = test;
   const standing = new Map<Verdict, Verdict>();
   const isSettled = (outcomes: readonly LuckOutcome[]): boolean => {
     const counts = countsOf(outcomes, test);

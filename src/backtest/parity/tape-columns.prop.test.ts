@@ -1,5 +1,5 @@
 import { gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../../core/random.ts";
@@ -35,8 +35,8 @@ const line: fc.Arbitrary<BatchLine> = fc.oneof(
   fc.tuple(fc.constantFrom("firstEntry" as const), fc.nat()),
 );
 
-test("any batch comes back bit for bit", () => {
-  fc.assert(
+test("any batch comes back bit for bit", async () => {
+  await fc.assert(
     fc.property(fc.array(line), (batch) => {
       const [, columns] = JSON.parse(gunzipSync(packBatch(batch)).toString()) as [string, TapeColumns];
       expect(fromColumns(columns)).toEqual(batch.map(plain));

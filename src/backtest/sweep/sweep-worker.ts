@@ -47,5 +47,5 @@ async function runBatch(tasks: readonly RunTask[]): Promise<void> {
 
 function post(answer: RunAnswer): void {
   const plots = "failure" in answer ? undefined : answer.record?.plotColumns;
-  parentPort?.postMessage(answer, plots && plotBuffersOf(plots));
+  parentPort?.postMessage(answer, plots === undefined ? [] : plotBuffersOf(plots));
 }

@@ -31,60 +31,58 @@ export interface MarketFlags {
 }
 
 export function addMarketFlags(command: Command): Command {
-  return (
-    command
-      .addOption(
-        new Option(
-          "--market <layer>",
-          "how realistic the market is (default: queue for a strategy with books, else bars)",
-        ).choices(MARKET_LAYERS),
-      )
-      .option(
-        "--latency <duration>",
-        "round-trip latency for tick data; binance=5ms to one venue (default: 10ms)",
-        byVenue(latency),
-      )
-      .option(
-        "--order-rate <limit>",
-        "orders that a venue takes, such as 300/10s, binance=100/10s or none (default: what it has published)",
-        byVenue(orderRate),
-      )
-      .addOption(sharedOption("holds"))
-      .option(
-        "--queue <model|url>",
-        `redis://… to run on workers, or a queue model: ${MODEL_NAMES} (default: exact on single orders, else risk-averse); repeat it for both`,
-        (text, model?: string) => {
-          if (Object.hasOwn(QUEUE_MODELS, text)) return text;
-          if (!text.includes(":"))
-            throw new InvalidArgumentError(`Allowed choices are ${MODEL_NAMES}, or a redis:// URL.`);
-          command.setOptionValue("queueUrl", text);
-          return model;
-        },
-      )
-      // Commander turns a parser's undefined into an empty text.
-      .on("option:queue", () => command.setOptionValue("queue", command.getOptionValue("queue") || undefined))
-      .option("--impact <factor>", "coefficient Y of the square-root law of market impact (default: 1)", positive)
-      .option(
-        "--almgren <shares>",
-        "use the impact model of Almgren et al. (2005), with this many shares outstanding",
-        positive,
-      )
-      .option(
-        "--decay <exponent>",
-        "in a reactive market, let impact decay by a power law with this exponent, such as 0.25",
-        exponent,
-      )
-      .option(
-        "--half-life <duration>",
-        "half-life of an order's impact in a reactive market (default: 10m)",
-        milliseconds,
-      )
-      .option(
-        "--permanent <rate>",
-        "share of the impact that is permanent in a reactive market (default: two thirds; 0 with --decay)",
-        rate(0, 100),
-      )
-  );
+  return command
+    .addOption(
+      new Option(
+        "--market <layer>",
+        "how realistic the market is (default: queue for a strategy with books, else bars)",
+      ).choices(MARKET_LAYERS),
+    )
+    .option(
+      "--latency <duration>",
+      "round-trip latency for tick data; binance=5ms to one venue (default: 10ms)",
+      byVenue(latency),
+    )
+    .option(
+      "--order-rate <limit>",
+      "orders that a venue takes, such as 300/10s, binance=100/10s or none (default: what it has published)",
+      byVenue(orderRate),
+    )
+    .addOption(sharedOption("holds"))
+    .option(
+      "--queue <model|url>",
+      `redis://… to run on workers, or a queue model: ${MODEL_NAMES} (default: exact on single orders, else risk-averse); repeat it for both`,
+      (text, model?: string) => {
+        if (Object.hasOwn(QUEUE_MODELS, text)) return text;
+        if (!text.includes(":"))
+          throw new InvalidArgumentError(`Allowed choices are ${MODEL_NAMES}, or a redis:// URL.`);
+        command.setOptionValue("queueUrl", text);
+        return model;
+      },
+    )
+    // Commander turns a parser's undefined into an empty text.
+    .on("option:queue", () => command.setOptionValue("queue", command.getOptionValue("queue") || undefined))
+    .option("--impact <factor>", "coefficient Y of the square-root law of market impact (default: 1)", positive)
+    .option(
+      "--almgren <shares>",
+      "use the impact model of Almgren et al. (2005), with this many shares outstanding",
+      positive,
+    )
+    .option(
+      "--decay <exponent>",
+      "in a reactive market, let impact decay by a power law with this exponent, such as 0.25",
+      exponent,
+    )
+    .option(
+      "--half-life <duration>",
+      "half-life of an order's impact in a reactive market (default: 10m)",
+      milliseconds,
+    )
+    .option(
+      "--permanent <rate>",
+      "share of the impact that is permanent in a reactive market (default: two thirds; 0 with --decay)",
+      rate(0, 100),
+    );
 }
 
 function latency(text: string): number {

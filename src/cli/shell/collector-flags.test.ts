@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { collectorFlagsFor } from "./collector-flags.ts";
 
 const MODULE = JSON.stringify(new URL("./collector-flags.ts", import.meta.url));
-const HAS_FLAGS = process.versions.node.startsWith("24.");
+const HAS_FLAGS = process.versions.node.startsWith("26.");
 
 function outputOf(program: string, flags: string[] = []) {
   const child = spawnSync(process.execPath, [...flags, "--input-type=module", "--eval", program], { encoding: "utf8" });
@@ -11,7 +11,7 @@ function outputOf(program: string, flags: string[] = []) {
   return child.stdout;
 }
 
-// V8 waits 100 seconds before it compacts, so only the flag is checked. The tag is a hash of all flags.
+// V8 waits half a minute before it compacts, so only the flag is checked. The tag is a hash of all flags.
 test("V8 knows the flag, and gets it only after the delay", () => {
   const program = `
     import { cachedDataVersionTag as tag } from "node:v8";

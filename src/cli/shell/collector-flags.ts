@@ -2,19 +2,19 @@ import { setFlagsFromString } from "node:v8";
 
 /** Later than a command's imports, whose compile cache depends on the flags, and sooner than V8's first attempt. */
 const DELAY_MS = 5_000;
-/** Node 26 lacks one of these flags, and would print an error. */
-const HAS_FLAGS = process.versions.node.startsWith("24.");
+/** V8's flags change between major versions of Node, and an unknown one prints an error. */
+const HAS_FLAGS = process.versions.node.startsWith("26.");
 
 /**
  * V8 compacts the heap of a process that seems idle to it, as a desk that trades in real time does, and stops it for up
- * to 80 ms. With this it collects as usual then, in 10 to 20 ms, and keeps its memory.
+ * to 80 ms. With this it leaves the heap alone then, and keeps its memory.
  */
 export function keepPausesShort(delayMs: number = DELAY_MS): void {
-  if (HAS_FLAGS) setTimeout(() => setFlagsFromString("--no-memory-reducer-favors-memory"), delayMs).unref();
+  if (HAS_FLAGS) setTimeout(() => setFlagsFromString("--memory-reducer-gc-count=0"), delayMs).unref();
 }
 
 /**
- * V8 interprets a function until enough others are worth compiling with it, and optimizes it after 500 calls. A desk's
+ * V8 interprets a function until enough others are worth compiling with it, and optimizes it after 400 calls. A desk's
  * order path may take hours to get that far. Call it after the imports.
  */
 export function optimizeEarly(): void {

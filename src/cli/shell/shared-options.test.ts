@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
 import { LEFT_OUT } from "../backtest/carried-plan.ts";
@@ -126,8 +126,8 @@ function parsedBy(name: PlanCommand, args: string[]): RunPlan {
   return Object.fromEntries(given.map((each) => [each, command?.getOptionValue(each)]));
 }
 
-test.each(PLAN_COMMANDS)("parsing the arguments of a plan for %s gives the plan", (command) => {
-  fc.assert(
+test.each(PLAN_COMMANDS)("parsing the arguments of a plan for %s gives the plan", async (command) => {
+  await fc.assert(
     fc.property(fc.record(VALUES, { requiredKeys: [] }), (plan) => {
       const taken = planNamesOf(command).map((name) => [name, plan[name]]);
       expect(parsedBy(command, argsOf(plan, command))).toEqual(Object.fromEntries(taken));

@@ -10,7 +10,7 @@ import { caveatsOf } from "../../connectors/fix/broker/broker-profile.ts";
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 
-const NODE_MAJOR_MIN = 24;
+const NODE_MAJOR_MIN = 26;
 
 export interface DoctorCommandOptions {
   readonly scenario?: string | undefined;

@@ -6,7 +6,7 @@ import { withOptionalPackages } from "../../store/optional-package.ts";
 import { redisAddress } from "../../store/redis-address.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 
-const TRACE_PACKAGES = ["api", "exporter-trace-otlp-http", "resources", "sdk-trace-base"].map(
+const TRACE_PACKAGES = ["api", "exporter-trace-otlp-http", "resources", "sdk-node"].map(
   (name) => `@opentelemetry/${name}`,
 );
 

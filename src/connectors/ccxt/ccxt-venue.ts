@@ -207,7 +207,7 @@ function secretOf({ secret }: ExchangeKeys): string {
   const pem = secret.replaceAll(/(?:\\r)?\\n/g, "\n").trim();
   try {
     const key = createPrivateKey(pem);
-    return key.asymmetricKeyType === "ec" ? key.export({ type: "sec1", format: "pem" }).toString() : pem;
+    return key.asymmetricKeyType === "ec" ? key.export({ type: "sec1", format: "pem" }) : pem;
   } catch {
     throw new UserError("the secret begins like a private key in PEM, and cannot be read as one");
   }

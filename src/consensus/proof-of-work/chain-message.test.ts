@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { MESSAGE_WORDS_MAX } from "../replica-actor.ts";
@@ -55,8 +55,8 @@ const message: fc.Arbitrary<ChainMessage> = fc.oneof(
   }),
 );
 
-test("every message arrives as it was sent, the largest included", () => {
-  fc.assert(
+test("every message arrives as it was sent, the largest included", async () => {
+  await fc.assert(
     fc.property(message, (sent) => {
       expect(carried(sent)).toEqual(sent);
     }),
@@ -67,7 +67,7 @@ test("every message arrives as it was sent, the largest included", () => {
   expect(carried({ kind: "block", block: largest })).toEqual({ kind: "block", block: largest });
 });
 
-test("arbitrary words decode to nothing or to a message that encodes to them, and never throw", () => {
+test("arbitrary words decode to nothing or to a message that encodes to them, and never throw", async () => {
   const words = fc.array(
     fc.oneof(fc.integer({ min: -2, max: 70 }), fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })),
     {
@@ -75,7 +75,7 @@ test("arbitrary words decode to nothing or to a message that encodes to them, an
       maxLength: 120,
     },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0x5700, max: 0x5706 }), words, (kind, rest) => {
       const found = chainCodec.decode(Int32Array.from([kind, ...rest]), 0);
       const again = new Int32Array(MESSAGE_WORDS_MAX);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { BlockForge, GENESIS } from "../../testing/block-forge.ts";
@@ -118,7 +118,7 @@ function replay(blocks: readonly Block[]): AccountLedger {
   return ledger;
 }
 
-test("after every block the tip is the heaviest valid one that can be reached, and the state is that of its replay", () => {
+test("after every block the tip is the heaviest valid one that can be reached, and the state is that of its replay", async () => {
   let reorganisations = 0;
   let refused = 0;
   const check = (plans: readonly Plan[]): void => {
@@ -152,7 +152,7 @@ test("after every block the tip is the heaviest valid one that can be reached, a
     expect(waiting.filter(({ isValid }) => isValid)).toEqual([]);
   };
   const runs = extent({ quick: 15, suite: 150 });
-  fc.assert(fc.property(fc.array(plan, { minLength: 1, maxLength: 40, size: "max" }), check), {
+  await fc.assert(fc.property(fc.array(plan, { minLength: 1, maxLength: 40, size: "max" }), check), {
     numRuns: runs,
     seed: 7,
   });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RandomStream } from "../../core/random.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
@@ -85,9 +85,9 @@ function live(seed: number): { readonly rig: DeskRig; readonly least: number; re
   return { rig, least, most };
 }
 
-test("exits close exactly the position, despite lost messages and crashes", () => {
+test("exits close exactly the position, despite lost messages and crashes", async () => {
   let bought = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const { rig, least, most } = live(seed);
       expect(least).toBe(0);
@@ -109,9 +109,9 @@ const ENTRY: readonly Leg[] = [
   { side: Side.buy, triggerTicks: 105, limitTicks: 108 },
 ];
 
-test("an order that waits never buys more than it was to, whichever of its ways it goes, through lost messages and crashes", () => {
+test("an order that waits never buys more than it was to, whichever of its ways it goes, through lost messages and crashes", async () => {
   let bought = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = RandomStream.named(seed, "test", "steps");
       const writes = Array.from({ length: 5 }, () => random.integer(1, 500)).toSorted((a, b) => a - b);

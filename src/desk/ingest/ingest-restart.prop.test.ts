@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
@@ -54,10 +54,10 @@ function tradesAfterCrashes(name: "simulated" | "binanceSpot" | "coinbase" | "by
 describe("a desk that crashes at any message", () => {
   test.each(["simulated", "binanceSpot", "coinbase"] as const)(
     "skips no trade of %s, and delivers none twice",
-    (name) => {
+    async (name) => {
       let all = 0;
       let delivered = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(), (seed) => {
           const { crashes, numbers } = tradesAfterCrashes(name, seed);
           all += crashes;
@@ -74,8 +74,8 @@ describe("a desk that crashes at any message", () => {
     },
   );
 
-  test("delivers no trade twice where the venue gives ids but no numbers", () => {
-    fc.assert(
+  test("delivers no trade twice where the venue gives ids but no numbers", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const { numbers } = tradesAfterCrashes("bybit", seed);
         expect(new Set(numbers).size).toBe(numbers.length);

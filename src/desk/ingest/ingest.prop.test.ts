@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
@@ -41,9 +41,9 @@ const VENUES = ["simulated", "binanceSpot", "binanceFutures", "bybit", "okx", "d
 describe.each(VENUES)("a feed numbered as %s", (name) => {
   const rules = FEED_RULES[name];
 
-  test("gives the venue's book or none, whatever is lost, doubled, late, damaged or cut off", () => {
+  test("gives the venue's book or none, whatever is lost, doubled, late, damaged or cut off", async () => {
     let books = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const policy = { startWaitNs: 100 * NS_PER_MILLISECOND, reconnectNsMin: 100 * NS_PER_MILLISECOND };
         const rig = new FeedRig({ rules, seed, providers: 2, policy });

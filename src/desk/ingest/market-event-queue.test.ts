@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../../core/random.ts";
@@ -84,8 +84,8 @@ test("trades are never dropped: where no more can wait, the oldest is passed on 
   expect(queue.conflated).toBe(0);
 });
 
-test("a subscriber ends with the same books and quotes, and has every trade in order", () => {
-  fc.assert(
+test("a subscriber ends with the same books and quotes, and has every trade in order", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = RandomStream.named(seed, "test", "queue");
       const { queue, told, host, next } = queueWithFollower();

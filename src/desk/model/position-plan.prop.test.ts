@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Exits } from "./exits.ts";
 import { PositionPlan } from "./position-plan.ts";
@@ -23,9 +23,9 @@ const STEP = fc.record({
   exits: EXITS,
 });
 
-test("slices add up to the position, a raised stop never moves back, and a journaled plan goes on alike", () => {
+test("slices add up to the position, a raised stop never moves back, and a journaled plan goes on alike", async () => {
   let raises = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(STEP, { minLength: 30, maxLength: 60 }), (steps) => {
       const plan = new PositionPlan();
       const raised = new Map<number, number>();

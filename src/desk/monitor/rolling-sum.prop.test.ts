@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RollingSum } from "./rolling-sum.ts";
@@ -6,9 +6,9 @@ import { RollingSum } from "./rolling-sum.ts";
 const WINDOW_NS = 6_400;
 const SLOT_NS = WINDOW_NS / 64;
 
-test("it holds all that came in the last 63 slots and nothing that is older than the window", () => {
+test("it holds all that came in the last 63 slots and nothing that is older than the window", async () => {
   const step = fc.record({ afterNs: fc.integer({ min: 0, max: 2 * WINDOW_NS }), amount: fc.integer({ max: 1_000 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const sum = new RollingSum(WINDOW_NS);
       const added: { atNs: number; amount: number }[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import type { RandomStream } from "../../core/random.ts";
@@ -51,7 +51,7 @@ function expectToAddUp({ path }: DeskRig): void {
   }
 }
 
-test("every position has an owner, whatever fills are reported or claimed, across crashes", () => {
+test("every position has an owner, whatever fills are reported or claimed, across crashes", async () => {
   let [odd, claimed, compared] = [0, 0, 0];
   const alsoAct = (rig: DeskRig, random: RandomStream): void => {
     // The books must add up under either policy.
@@ -76,7 +76,7 @@ test("every position has an owner, whatever fills are reported or claimed, acros
     expect(hashes[0]).toBe(hashes[1]);
     compared++;
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       expectToAddUp(liveRoughDay({ seed, roughNs: 20 * NS_PER_SECOND, alsoAct }));
     }),

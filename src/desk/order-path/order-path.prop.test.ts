@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import type { RandomStream } from "../../core/random.ts";
@@ -8,7 +8,7 @@ import type { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { liveRoughDay } from "../../testing/desk/rough-day.ts";
 import { extent } from "../../testing/extent.ts";
 
-test("behind a bad line and through crashes nothing is sent twice, nothing is lost, and all ends as the venue has it", () => {
+test("behind a bad line and through crashes nothing is sent twice, nothing is lost, and all ends as the venue has it", async () => {
   let compared = 0;
   const alsoAct = (rig: DeskRig, random: RandomStream): void => {
     if (random.chance(0.03)) rig.crash(random.chance(0.5) ? "standby" : "restart");
@@ -20,7 +20,7 @@ test("behind a bad line and through crashes nothing is sent twice, nothing is lo
     expect(hashes[0]).toBe(hashes[1]);
     compared++;
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       expect(deskFaults(liveRoughDay({ seed, roughNs: 20 * NS_PER_SECOND, alsoAct }))).toEqual([]);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { AverageCost } from "./average-cost.ts";
@@ -13,8 +13,8 @@ const signed = (lots: number, units: bigint): bigint => (lots < 0 ? -units : uni
 test.each([
   { name: "average cost", create: () => new AverageCost() },
   { name: "first in, first out", create: () => new FifoLots() },
-])("$name: realized profit and cost account for every unit that was paid or received", ({ create }) => {
-  fc.assert(
+])("$name: realized profit and cost account for every unit that was paid or received", async ({ create }) => {
+  await fc.assert(
     fc.property(trades, (drawn) => {
       const basis = create();
       let lots = 0;
@@ -31,8 +31,8 @@ test.each([
   );
 });
 
-test("both agree whenever nothing is held", () => {
-  fc.assert(
+test("both agree whenever nothing is held", async () => {
+  await fc.assert(
     fc.property(trades, (drawn) => {
       const average = new AverageCost();
       const fifo = new FifoLots();

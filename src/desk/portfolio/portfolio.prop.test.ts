@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { Side } from "../../model/side.ts";
@@ -30,36 +30,40 @@ const order = fc.record({
   claimedFor: fc.integer({ min: 0, max: SUB_ACCOUNTS.length }),
 });
 
-test("every fill counts once, for its owner, and sub-accounts add up to the account", () => {
-  fc.assert(
-    fc.property(fc.array(order, { maxLength: 12 }), fc.infiniteStream(fc.nat()), (orders, shuffle) => {
-      const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: SUB_ACCOUNTS });
-      const told: VenueFill[] = [];
-      const owners = new Map<string, number>();
-      for (const [place, { market, subAccount, side, fills, isExpected, claimedFor }] of orders.entries()) {
-        const clientOrderId = `order-${place}`;
-        const qtyLots = fills.reduce((sum, fill) => sum + fill.qtyLots, 0);
-        if (isExpected && qtyLots > 0) portfolio.expect({ clientOrderId, market, subAccount, side, qtyLots });
-        owners.set(clientOrderId, isExpected ? subAccount : claimedFor);
-        for (const [number, { told: times, ...fill }] of fills.entries()) {
-          const each = {
-            ...fill,
-            market,
-            side,
-            clientOrderId,
-            fillId: `f${number}`,
-            liquidity: "taker",
-            venueTimeNs: 0,
-          };
-          for (let time = 0; time < times; time++) told.push(each as VenueFill);
+test("every fill counts once, for its owner, and sub-accounts add up to the account", async () => {
+  await fc.assert(
+    fc.property(
+      fc.array(order, { maxLength: 12 }),
+      fc.iterator(fc.nat(), { minLength: Infinity }),
+      (orders, shuffle) => {
+        const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: SUB_ACCOUNTS });
+        const told: VenueFill[] = [];
+        const owners = new Map<string, number>();
+        for (const [place, { market, subAccount, side, fills, isExpected, claimedFor }] of orders.entries()) {
+          const clientOrderId = `order-${place}`;
+          const qtyLots = fills.reduce((sum, fill) => sum + fill.qtyLots, 0);
+          if (isExpected && qtyLots > 0) portfolio.expect({ clientOrderId, market, subAccount, side, qtyLots });
+          owners.set(clientOrderId, isExpected ? subAccount : claimedFor);
+          for (const [number, { told: times, ...fill }] of fills.entries()) {
+            const each = {
+              ...fill,
+              market,
+              side,
+              clientOrderId,
+              fillId: `f${number}`,
+              liquidity: "taker",
+              venueTimeNs: 0,
+            };
+            for (let time = 0; time < times; time++) told.push(each as VenueFill);
+          }
         }
-      }
-      for (const fill of shuffled(told, shuffle)) portfolio.bookFill(fill);
-      for (const { number, fill } of portfolio.quarantine.list()) {
-        portfolio.claim(number, owners.get(fill.clientOrderId) ?? 0);
-      }
-      expectAsCountedAnew(portfolio, told, owners);
-    }),
+        for (const fill of shuffled(told, shuffle)) portfolio.bookFill(fill);
+        for (const { number, fill } of portfolio.quarantine.list()) {
+          portfolio.claim(number, owners.get(fill.clientOrderId) ?? 0);
+        }
+        expectAsCountedAnew(portfolio, told, owners);
+      },
+    ),
   );
 });
 

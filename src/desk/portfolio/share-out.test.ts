@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { shareOut } from "./share-out.ts";
@@ -15,9 +15,9 @@ test("the first takes all if the weights add up to zero", () => {
   expect(shareOut(7n, [0n, 2n, -2n])).toEqual([7n, 0n, 0n]);
 });
 
-test("shares add up to the amount exactly", () => {
+test("shares add up to the amount exactly", async () => {
   const weights = fc.array(fc.bigInt({ min: -1_000n, max: 1_000n }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt({ min: -1_000_000n, max: 1_000_000n }), weights, (units, drawn) => {
       expect(shareOut(units, drawn).reduce((sum, share) => sum + share, 0n)).toBe(units);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Side } from "../../model/side.ts";
 import { ANN, riskStage } from "../../testing/desk/risk-stage.ts";
@@ -10,8 +10,8 @@ const order = fc.record({
   fillLots: fc.integer({ min: 1, max: 1e14 }),
 });
 
-test("reservations beyond 2^53 units stay within a rounding of the exact sum, and leave no rest", () => {
-  fc.assert(
+test("reservations beyond 2^53 units stay within a rounding of the exact sum, and leave no rest", async () => {
+  await fc.assert(
     fc.property(fc.array(order, { minLength: 1, maxLength: 20 }), (orders) => {
       const { desk, engine } = riskStage();
       const { reservations } = engine;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Side } from "../../model/side.ts";
 import { ASK_TICKS, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
@@ -130,10 +130,10 @@ const step = fc.oneof(
   },
 );
 
-test("positions plus working orders never exceed a limit, whatever agents want and venues do", () => {
+test("positions plus working orders never exceed a limit, whatever agents want and venues do", async () => {
   let replaced = 0;
   let takenBack = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 80 }), fc.constantFrom(...RATES), (steps, rate) => {
       const { desk, engine, limits } = riskStage(limitsAt(rate), rate === 1 ? "USD" : "ETH");
       desk.valuation.setRate(desk.listing.assets.indexOf("USD"), rate);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ALLOCATION_RULES } from "./allocation-rules.ts";
 import { duesOf, startingShares, transfersOf } from "./swarm-capital.ts";
@@ -24,8 +24,8 @@ test.each([
   expect(startingShares(cash, weights)).toEqual(shares);
 });
 
-test("transfers add up to nothing, and stay within each member's due and free cash", () => {
-  fc.assert(
+test("transfers add up to nothing, and stay within each member's due and free cash", async () => {
+  await fc.assert(
     fc.property(
       fc.array(member, { minLength: 1, maxLength: 8 }),
       fc.constantFrom(...ALLOCATION_RULES),

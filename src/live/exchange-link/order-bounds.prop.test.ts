@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FINEST_DECIMALS, finestText, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { decimalGrid, formatOnGrid } from "../../core/decimal.ts";
@@ -9,12 +9,12 @@ const steps = fc.oneof(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 1, max
 /** A bound is absent, or lies at the order's own value or just beside it. */
 const bound = fc.constantFrom(undefined, undefined, 0n, -1n, 1n);
 
-test("an order breaks the same bound in ticks and lots as in the exchange's decimals", () => {
+test("an order breaks the same bound in ticks and lots as in the exchange's decimals", async () => {
   const met = new Set<string | undefined>();
   const order = fc.record({ tick: grid, lot: grid, ticks: steps, lots: steps, isReduceOnly: fc.boolean() });
   const terms = fc.record({ multiplier: fc.constantFrom("1", "12.5"), exemptsReduceOnly: fc.boolean() });
   const bounds = fc.array(bound, { minLength: 6, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(order, terms, bounds, ({ tick, lot, ticks, lots, isReduceOnly }, more, gaps) => {
       const grids = { tick: decimalGrid(tick), lot: decimalGrid(lot) };
       const [price, qty] = [formatOnGrid(ticks, grids.tick), formatOnGrid(lots, grids.lot)];

@@ -107,8 +107,8 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
     const { rig, sent } = await watched(subject);
     const pair = generate?.();
     if (pair !== undefined) {
-      const publicKey = pair.publicKey.export({ type: "spki", format: "pem" }).toString();
-      const secret = pair.privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+      const publicKey = pair.publicKey.export({ type: "spki", format: "pem" });
+      const secret = pair.privateKey.export({ type: "pkcs8", format: "pem" });
       rig.useKeys({ apiKey: rig.exchange.account("default", { publicKey }).apiKey, secret });
     }
     const { connector, notices } = await bareConnector(rig);

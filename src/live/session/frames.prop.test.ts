@@ -1,6 +1,6 @@
 import { deepStrictEqual } from "node:assert";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { MESSAGE_RECORDS_MAX } from "../../kernel/message-pool.ts";
@@ -18,8 +18,8 @@ const message = fc
   })
   .map(({ records, from }) => Int32Array.from({ length: records * RECORD_WORDS }, (_, word) => from + word));
 
-test("messages come out as they went in, wherever the line cuts them, and beats between them are nothing", () => {
-  fc.assert(
+test("messages come out as they went in, wherever the line cuts them, and beats between them are nothing", async () => {
+  await fc.assert(
     fc.property(
       fc.array(message, { maxLength: 40 }),
       fc.array(fc.integer({ min: 50, max: 9_000 }), { minLength: 1 }),

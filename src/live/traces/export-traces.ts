@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
+import { trace } from "@opentelemetry/api";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
-import { detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
-import type { SpanExporter } from "@opentelemetry/sdk-trace-base";
-import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { envDetector, resourceFromAttributes } from "@opentelemetry/resources";
+import { NodeSDK, type NodeSDKConfiguration } from "@opentelemetry/sdk-node";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskProcess } from "../desk/desk-process.ts";
 import { OrderSpans } from "./order-spans.ts";
@@ -20,20 +20,28 @@ export function exportTraces(
   log: (text: string) => void,
 ): () => Promise<void> {
   const own = { "service.name": "tradeswarm", "host.name": hostname(), "desk.name": desk.name, "desk.epoch": life };
-  const provider = new BasicTracerProvider({
-    resource: resourceFromAttributes(own).merge(detectResources({ detectors: [envDetector] })),
-    spanProcessors: [new BatchSpanProcessor(reportingExporter(collector, log))],
+  const sdk = new NodeSDK({
+    resource: resourceFromAttributes(own),
+    resourceDetectors: [envDetector],
+    traceExporter: reportingExporter(collector, log),
+    textMapPropagator: null,
+    metricReaders: [],
+    logRecordProcessors: [],
   });
-  const spans = new OrderSpans(desk, provider.getTracer("tradeswarm"), Date.now() - nowNs / NS_PER_MILLISECOND);
+  sdk.start();
+  const tracer = trace.getTracer("tradeswarm");
+  // Other libraries, such as the clients of language models, would send their own spans to a global provider.
+  trace.disable();
+  const spans = new OrderSpans(desk, tracer, Date.now() - nowNs / NS_PER_MILLISECOND);
   desk.observers.add(spans);
   return () => {
     spans.close();
     // The exporter has logged any failure.
-    return provider.shutdown().catch(() => undefined);
+    return sdk.shutdown().catch(() => undefined);
   };
 }
 
-function reportingExporter(collector: URL, log: (text: string) => void): SpanExporter {
+function reportingExporter(collector: URL, log: (text: string) => void): NodeSDKConfiguration["traceExporter"] {
   const url = new URL(collector);
   if (url.pathname === "/") url.pathname = "/v1/traces";
   const exporter = new OTLPTraceExporter({ url: url.href, timeoutMillis: EXPORT_MS_MAX });

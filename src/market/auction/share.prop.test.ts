@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { INT32_MAX } from "../../core/units.ts";
@@ -18,8 +18,8 @@ const cases = fc
     );
   });
 
-test("a share is the exact floor of its fraction with the exact remainder, for all inputs", () => {
-  fc.assert(
+test("a share is the exact floor of its fraction with the exact remainder, for all inputs", async () => {
+  await fc.assert(
     fc.property(cases, ([lots, part, whole]) => {
       const product = BigInt(lots) * BigInt(part);
       const share = shareOf(lots, part, whole);
@@ -29,8 +29,8 @@ test("a share is the exact floor of its fraction with the exact remainder, for a
   );
 });
 
-test("shareOf is exact where the quotient is as close to an integer as possible", () => {
-  fc.assert(
+test("shareOf is exact where the quotient is as close to an integer as possible", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: INT32_MAX }), fc.integer({ min: 2 ** 52, max: SUM_MAX }), (lots, whole) => {
       const inverse = inverseOf(BigInt(lots), BigInt(whole));
       fc.pre(inverse !== undefined);

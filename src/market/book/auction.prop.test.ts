@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { Side } from "../../model/side.ts";
@@ -50,8 +50,8 @@ function outcomeAt(batch: readonly BatchOrder[], price: number): { volume: numbe
 }
 
 describe("uncrossing an auction", () => {
-  test("uses the best price: most volume, then least surplus, then market pressure, then nearest to the reference", () => {
-    fc.assert(
+  test("uses the best price: most volume, then least surplus, then market pressure, then nearest to the reference", async () => {
+    await fc.assert(
       fc.property(orders, reference, (batch, referencePriceTicks) => {
         const found = run(batch, { referencePriceTicks });
         const prices = Array.from({ length: PRICE_MAX - PRICE_MIN + 9 }, (_, place) => PRICE_MIN - 4 + place);
@@ -80,8 +80,8 @@ describe("uncrossing an auction", () => {
     );
   });
 
-  test("trades the whole volume at one price, within every order's limit and quantity", () => {
-    fc.assert(
+  test("trades the whole volume at one price, within every order's limit and quantity", async () => {
+    await fc.assert(
       fc.property(orders, reference, allocation, (batch, referencePriceTicks, how) => {
         const found = run(batch, { referencePriceTicks, allocation: how });
         const byName = new Map(batch.map((order) => [nameOf(order), order]));
@@ -104,8 +104,8 @@ describe("uncrossing an auction", () => {
     );
   });
 
-  test("fills better prices completely before worse ones", () => {
-    fc.assert(
+  test("fills better prices completely before worse ones", async () => {
+    await fc.assert(
       fc.property(orders, allocation, (batch, how) => {
         const found = run(batch, { allocation: how });
         for (const worse of batch) {
@@ -122,9 +122,9 @@ describe("uncrossing an auction", () => {
     );
   });
 
-  test("gives the same pro rata fills for any order of arrival", () => {
-    fc.assert(
-      fc.property(orders, fc.infiniteStream(fc.nat()), (batch, keys) => {
+  test("gives the same pro rata fills for any order of arrival", async () => {
+    await fc.assert(
+      fc.property(orders, fc.iterator(fc.nat(), { minLength: Infinity }), (batch, keys) => {
         const shuffled = batch
           .map((order) => ({ order, key: Number(keys.next().value) }))
           .toSorted((a, b) => a.key - b.key)
@@ -137,8 +137,8 @@ describe("uncrossing an auction", () => {
     );
   });
 
-  test("gives every order its pro rata share to within one lot", () => {
-    fc.assert(
+  test("gives every order its pro rata share to within one lot", async () => {
+    await fc.assert(
       fc.property(orders, (batch) => {
         const found = run(batch, { allocation: "proRata" });
         for (const side of [Side.buy, Side.sell]) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { TradingPhase } from "../../model/phase.ts";
@@ -97,8 +97,8 @@ const reasonOf = (reports: readonly string[]): string => {
   return last.startsWith("requestRejected") ? (last.split(" ").at(-1) ?? "") : "none";
 };
 
-test("under any interleaving the answers equal those of a plain list of commits, and every unit is accounted for", () => {
-  fc.assert(
+test("under any interleaving the answers equal those of a plain list of commits, and every unit is accounted for", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
       const scene = new CommitScene({ commitsMax });
       const naive = new NaiveCommits();
@@ -134,10 +134,10 @@ test("under any interleaving the answers equal those of a plain list of commits,
   );
 });
 
-test("the flow produced every answer", () => {
+test("the flow produced every answer", async () => {
   // A flow that never produces an answer proves nothing about it.
   const met = new Set<string>();
-  for (const one of fc.sample(fc.array(step, { minLength: 40, maxLength: 60, size: "max" }), {
+  for (const one of await fc.sample(fc.array(step, { minLength: 40, maxLength: 60, size: "max" }), {
     numRuns: 150,
     seed: 1,
   })) {

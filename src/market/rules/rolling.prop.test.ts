@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RollingMean } from "./rolling-mean.ts";
@@ -11,8 +11,8 @@ const trades = fc.array(fc.tuple(fc.integer({ min: 0, max: 400 }), fc.integer({ 
 const RANGE_WINDOW = 256;
 const MEAN_WINDOW = 64;
 
-test("a rolling range covers all prices in the window and the one that held at its start", () => {
-  fc.assert(
+test("a rolling range covers all prices in the window and the one that held at its start", async () => {
+  await fc.assert(
     fc.property(trades, (steps) => {
       const range = new RollingRange(RANGE_WINDOW);
       const seen: { time: number; price: number }[] = [];
@@ -38,8 +38,8 @@ test("a cleared rolling range has no price", () => {
   expect([range.low, range.high]).toEqual([50, 50]);
 });
 
-test("a rolling mean is that of the trades in the window, rounded", () => {
-  fc.assert(
+test("a rolling mean is that of the trades in the window, rounded", async () => {
+  await fc.assert(
     fc.property(trades, (steps) => {
       const mean = new RollingMean(MEAN_WINDOW);
       const seen: { time: number; price: number }[] = [];

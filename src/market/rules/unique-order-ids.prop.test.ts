@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { CommandWord } from "../../model/command.ts";
@@ -65,8 +65,8 @@ const rising = fc
     });
   });
 
-test("within its window, the rule answers like a set of all used ids", () => {
-  fc.assert(
+test("within its window, the rule answers like a set of all used ids", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(32, 64, 128), fc.oneof(anywhere, rising), (window, sent) => {
       const rule = new UniqueOrderIds({ window }, { owners: new OwnerValues(0) });
       const naive = new NaiveIds(window);

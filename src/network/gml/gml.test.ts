@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { NetworkStage } from "../../testing/network-stage.ts";
@@ -100,7 +100,7 @@ describe("reports the position of a syntax error", () => {
   });
 });
 
-test("any text is read or refused", () => {
+test("any text is read or refused", async () => {
   const pieces = fc.constantFrom(
     "graph",
     "[",
@@ -120,7 +120,7 @@ test("any text is read or refused", () => {
     '"5 ms"',
     "{",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { maxLength: 60 }), (parts) => {
       const { graph, problems } = readGmlGraph(parts.join(" "));
       for (const { line, message } of problems) {

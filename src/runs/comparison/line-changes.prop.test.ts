@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { lineChanges } from "./line-changes.ts";
@@ -18,8 +18,8 @@ function keptOf(texts: Record<"a" | "b", string[]>): string[][] {
   return (["a", "b"] as const).map((side) => texts[side].filter((_, at) => !changed.has(`${side}${at}`)));
 }
 
-test("without the changed lines both texts are equal, and no fewer would do", () => {
-  fc.assert(
+test("without the changed lines both texts are equal, and no fewer would do", async () => {
+  await fc.assert(
     fc.property(lines, lines, (a, b) => {
       const [ofA, ofB] = keptOf({ a, b });
       expect(ofA).toEqual(ofB);

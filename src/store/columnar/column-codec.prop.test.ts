@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { extent } from "../../testing/extent.ts";
@@ -61,8 +61,8 @@ describe("columns", () => {
       values(fc.constantFrom(Number.MAX_SAFE_INTEGER, -Number.MAX_SAFE_INTEGER, 0, -0, 1)),
     ],
     ["walks", walk],
-  ])("f64: %s come back bit for bit", (_, arbitrary) => {
-    fc.assert(
+  ])("f64: %s come back bit for bit", async (_, arbitrary) => {
+    await fc.assert(
       fc.property(arbitrary, (input) => {
         const { decoded } = roundTrip("f64", input);
         expect([...decoded].every((value, i) => Object.is(value, input[i]))).toBe(true);
@@ -71,9 +71,9 @@ describe("columns", () => {
     );
   });
 
-  test("i32: any integers come back", () => {
+  test("i32: any integers come back", async () => {
     const arbitrary = fc.oneof(values(fc.integer()), values(fc.integer({ min: 0, max: 300 })), values(fc.constant(-7)));
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, fc.constantFrom(1, 25), (input, unit) => {
         const scaled = input.map((value) => Math.imul(value, unit));
         expect([...roundTrip("i32", scaled).decoded]).toEqual(scaled);
@@ -82,8 +82,8 @@ describe("columns", () => {
     );
   });
 
-  test("u8: any bytes come back", () => {
-    fc.assert(
+  test("u8: any bytes come back", async () => {
+    await fc.assert(
       fc.property(values(fc.nat({ max: 255 })), (input) => {
         expect([...roundTrip("u8", input).decoded]).toEqual(input);
       }),

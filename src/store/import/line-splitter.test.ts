@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { boundedFile, boundedLines, boundedText } from "../bounded-read.ts";
@@ -44,9 +44,9 @@ describe("lines", () => {
     expect(texts(split([Buffer.from(text)]))).toEqual(expected);
   });
 
-  test("are the same wherever the bytes are cut", () => {
+  test("are the same wherever the bytes are cut", async () => {
     const line = fc.string({ unit: fc.constantFrom("a", "é", "币", "\r", "😀", ","), maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), fc.boolean(), fc.array(fc.nat({ max: 12 })), (lines, endsWithLineFeed, cuts) => {
         const bytes = Buffer.from(lines.join("\n") + (endsWithLineFeed ? "\n" : ""));
         const pieces: Buffer[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { parseOnGrid } from "../../core/decimal.ts";
@@ -37,9 +37,9 @@ describe("the observed grid", () => {
     expect(observed.grid?.text).toBe("0.01");
   });
 
-  test("is the greatest common divisor, in any order, and every number stands on it", () => {
+  test("is the greatest common divisor, in any order, and every number stands on it", async () => {
     const number = fc.record({ units: fc.integer({ min: 0, max: 10 ** 7 }), scale: fc.nat({ max: 8 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(number, { minLength: 1, maxLength: 20 }), (numbers) => {
         const texts = numbers.map(({ units, scale }) => {
           const digits = String(units).padStart(scale + 1, "0");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { extent } from "../../testing/extent.ts";
@@ -21,10 +21,10 @@ import { PAYLOAD_SLACK_BYTES, SegmentDecoder } from "./segment-decoder.ts";
 
 const end = (timeNs: number): SampleEntry => ({ kind: EntryKind.end, timeNs, json: { reason: "done" } });
 
-test("any entries come back, whatever the segment size and wherever it was flushed", () => {
+test("any entries come back, whatever the segment size and wherever it was flushed", async () => {
   const steps = fc.array(fc.record({ entry: arbitraryEntry, flush: fc.boolean() }), { maxLength: 60 });
   const segmentBytes = fc.integer({ min: SEGMENT_HEADER_BYTES + MAX_RECORD_ENTRY_BYTES + 4, max: 600 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, segmentBytes, fc.boolean(), (written, size, ends) => {
       const sink = new MemorySink();
       const writer = JournalWriter.startOn(sink, { segmentBytes: size });
@@ -55,12 +55,12 @@ const edge = fc.oneof(
 const edgeWord = fc.tuple(edge, fc.integer({ min: -1, max: 1 })).map(([limit, beside]) => (limit + beside) | 0);
 const rarely = fc.oneof({ arbitrary: fc.constant(0), weight: 20 }, { arbitrary: edgeWord, weight: 1 });
 
-test("any command comes back, in short or word for word", () => {
+test("any command comes back, in short or word for word", async () => {
   const words = fc.tuple(
     fc.array(edgeWord, { minLength: 7, maxLength: 7 }),
     fc.array(rarely, { minLength: 9, maxLength: 9 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(words, { minLength: 1, maxLength: 30 }), (commands) => {
       const entries = commands.map((halves, i) => command(i * 1_000, ...halves.flat()));
       expect(readAll(joinBytes(journalOf(entries))).entries).toEqual(entries);
@@ -69,8 +69,8 @@ test("any command comes back, in short or word for word", () => {
   );
 });
 
-test("random bytes behind a whole journal are a torn tail and never entries", () => {
-  fc.assert(
+test("random bytes behind a whole journal are a torn tail and never entries", async () => {
+  await fc.assert(
     fc.property(
       fc.array(arbitraryEntry, { maxLength: 5 }),
       fc.uint8Array({ minLength: 1, maxLength: 400 }),
@@ -101,8 +101,8 @@ const lookalike = fc
   )
   .map(joinBytes);
 
-test("reading any bytes ends, with entries, a torn tail or JournalCorrupt", () => {
-  fc.assert(
+test("reading any bytes ends, with entries, a torn tail or JournalCorrupt", async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         lookalike,
@@ -130,9 +130,9 @@ const alteredPayload = fc
     return payload;
   });
 
-test("any payload is decoded to its end or found malformed: each step takes at least a head's four bytes", () => {
+test("any payload is decoded to its end or found malformed: each step takes at least a head's four bytes", async () => {
   const slack = fc.uint8Array({ minLength: PAYLOAD_SLACK_BYTES, maxLength: PAYLOAD_SLACK_BYTES });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 300 }), alteredPayload), slack, (payload, behind) => {
       const decoder = new SegmentDecoder();
       decoder.load(joinBytes([payload, behind]), 0, payload.length);

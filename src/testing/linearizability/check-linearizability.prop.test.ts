@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { checkLinearizability } from "./check-linearizability.ts";
@@ -16,39 +16,39 @@ const RUNS = 2_500;
 const LARGE = { callsMax: 120, ticksMax: 500, processes: 5 };
 
 describe("a history that is linearizable by construction is found to be", () => {
-  test("of a register", () => {
-    expectOrders(REGISTER_MODEL, simulatedHistories(SIMULATED_REGISTER, LARGE));
+  test("of a register", async () => {
+    await expectOrders(REGISTER_MODEL, simulatedHistories(SIMULATED_REGISTER, LARGE));
   });
 
-  test("of a key-value store in parts", () => {
-    expectOrders(KEY_VALUE_MODEL, simulatedHistories(SIMULATED_STORE, LARGE));
+  test("of a key-value store in parts", async () => {
+    await expectOrders(KEY_VALUE_MODEL, simulatedHistories(SIMULATED_STORE, LARGE));
   });
 });
 
 describe("the fast checker and the one that tries all orders agree, witness included", () => {
-  test("on small histories of a register, changed or not", () => {
-    expectAgreement(REGISTER_MODEL, MUTATED_REGISTER_HISTORY);
+  test("on small histories of a register, changed or not", async () => {
+    await expectAgreement(REGISTER_MODEL, MUTATED_REGISTER_HISTORY);
   });
 
-  test("on small histories of a key-value store in parts", () => {
-    expectAgreement(KEY_VALUE_MODEL, MUTATED_STORE_HISTORY);
+  test("on small histories of a key-value store in parts", async () => {
+    await expectAgreement(KEY_VALUE_MODEL, MUTATED_STORE_HISTORY);
   });
 
-  test("on small histories of a key-value store as a whole", () => {
-    expectAgreement(wholeObject(KEY_VALUE_MODEL), MUTATED_STORE_HISTORY);
+  test("on small histories of a key-value store as a whole", async () => {
+    await expectAgreement(wholeObject(KEY_VALUE_MODEL), MUTATED_STORE_HISTORY);
   });
 
-  test("where every state has the same hash", () => {
-    expectAgreement({ ...REGISTER_MODEL, hash: () => 7 }, MUTATED_REGISTER_HISTORY);
+  test("where every state has the same hash", async () => {
+    await expectAgreement({ ...REGISTER_MODEL, hash: () => 7 }, MUTATED_REGISTER_HISTORY);
   });
 });
 
-function expectOrders<State, Input, Output>(
+async function expectOrders<State, Input, Output>(
   model: Model<State, Input, Output>,
   histories: fc.Arbitrary<History<Input, Output>>,
-): void {
+): Promise<void> {
   let calledMax = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (calls) => {
       const verdict = checkLinearizability(model, calls);
       if (verdict.kind !== "linearizable") expect.fail(`expected an order, found ${verdict.kind}`);
@@ -61,12 +61,12 @@ function expectOrders<State, Input, Output>(
   expect(calledMax).toBeGreaterThan(100);
 }
 
-function expectAgreement<State, Input, Output>(
+async function expectAgreement<State, Input, Output>(
   model: Model<State, Input, Output>,
   histories: fc.Arbitrary<History<Input, Output>>,
-): void {
+): Promise<void> {
   const seen = { linearizable: 0, "not-linearizable": 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const verdict = checkLinearizability(model, history);
       expect(checkerFault(model, history, verdict)).toBeUndefined();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { CallSet } from "./call-set.ts";
@@ -25,9 +25,9 @@ const change = fc.record({
   state: fc.nat({ max: 3 }),
 });
 
-test("the cache knows exactly what a list of plain sets knows", () => {
+test("the cache knows exactly what a list of plain sets knows", async () => {
   const answers = { new: 0, known: 0, full: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 30, size: "max" }), (changes) => {
       const cache = new ConfigurationCache(1 << 20);
       const set = new CallSet(history);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { KEY_VALUE_MODEL } from "./key-value-model.ts";
@@ -9,13 +9,13 @@ import { SIMULATED_REGISTER, SIMULATED_STORE } from "./simulated-history.ts";
 import type { SimulatedObject } from "./simulated-history.ts";
 import { wholeObject } from "./whole-object.ts";
 
-test("the register's model allows what a register answers, and nothing else", () => {
-  expectModelOf(REGISTER_MODEL, SIMULATED_REGISTER, [null, 0, 1, 2, "done", "mismatch"]);
+test("the register's model allows what a register answers, and nothing else", async () => {
+  await expectModelOf(REGISTER_MODEL, SIMULATED_REGISTER, [null, 0, 1, 2, "done", "mismatch"]);
 });
 
-test("the store's model allows what a store answers, and nothing else", () => {
+test("the store's model allows what a store answers, and nothing else", async () => {
   const outputs = ["done" as const, ...["", "a", "b", "aa", "ab", "ba", "bb"].map((text) => ({ text }))];
-  expectModelOf(wholeObject(KEY_VALUE_MODEL), SIMULATED_STORE, outputs);
+  await expectModelOf(wholeObject(KEY_VALUE_MODEL), SIMULATED_STORE, outputs);
 });
 
 test("no model takes a wrong kind of answer", () => {
@@ -27,12 +27,12 @@ test("no model takes a wrong kind of answer", () => {
 });
 
 /** Runs the model beside the object and tries each output at each call. */
-function expectModelOf<State, Input, Output>(
+async function expectModelOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   { inputs, make }: SimulatedObject<Input, Output>,
   outputs: readonly Output[],
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(fc.array(inputs, { maxLength: 12 }), fc.array(inputs, { maxLength: 12 }), (script, other) => {
       const object = make();
       let state = model.initial;

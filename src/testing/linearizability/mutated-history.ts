@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { Call, History } from "./history.ts";
 import type { KeyValueOutput } from "./key-value-model.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../core/errors.ts";
@@ -50,7 +50,7 @@ test.each([
   expect(() => parse(lines)).toThrow(message);
 });
 
-test("any text at all gives a history or a UserError, in both formats", () => {
+test("any text at all gives a history or a UserError, in both formats", async () => {
   const words = ["INFO  jepsen.util - ", "{:process ", "0", "1", ":invoke", ":ok", ":info", ":read", ":cas", "[1 2]"];
   const more = [", :type ", ", :f :get", ", :key ", '"k"', ", :value ", "nil", ":timed-out", "}", "\t", " ", "\n"];
   const text = fc.oneof(
@@ -59,7 +59,7 @@ test("any text at all gives a history or a UserError, in both formats", () => {
     fc.string(),
   );
   const outcomes = { history: 0, problems: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.constantFrom(parseEtcdLog, parseKeyValueLog), (written, parseLog) => {
       try {
         parseLog(written, { file: "any" });

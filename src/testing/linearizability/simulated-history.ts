@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { HistoryRecorder } from "./history.ts";
 import type { History } from "./history.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { PriceTable } from "./price-table.ts";
@@ -14,8 +14,8 @@ const step = fc.oneof(
   fc.record({ do: fc.constant("delete" as const), price }),
 );
 
-test("a price table answers like a Map", () => {
-  fc.assert(
+test("a price table answers like a Map", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const table = new PriceTable();
       const map = new Map<number, number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { Side } from "../../model/side.ts";
@@ -35,8 +35,8 @@ function sideOf(name: string): Side {
   return name.startsWith("bid") ? Side.buy : Side.sell;
 }
 
-test("without agents the book is the record after every frame, whatever trades come between", () => {
-  fc.assert(
+test("without agents the book is the record after every frame, whatever trades come between", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof({ weight: 4, arbitrary: levelRow }, tradeRow), { maxLength: 120 }), (rows) => {
       const market = new RecordedMarket();
       const record = new Record();
@@ -55,9 +55,9 @@ test("without agents the book is the record after every frame, whatever trades c
   );
 });
 
-test("beside agents recorded orders never stand for more than the record, and just for that at the level of the row", () => {
+test("beside agents recorded orders never stand for more than the record, and just for that at the level of the row", async () => {
   const steps = fc.oneof({ weight: 4, arbitrary: levelRow }, tradeRow, { weight: 2, arbitrary: agentOrder });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps, { maxLength: 120 }), (all) => {
       const market = new RecordedMarket();
       const record = new Record();
@@ -114,8 +114,8 @@ function orderRow(
   return `${kind} #${named} ${order.level} ${taken}`;
 }
 
-test("without agents an order-level recording gives its own levels after every row, in whatever order it executes", () => {
-  fc.assert(
+test("without agents an order-level recording gives its own levels after every row, in whatever order it executes", async () => {
+  await fc.assert(
     fc.property(orderEvents, (events) => {
       const market = new RecordedMarket();
       const live = new Map<number, RecordedOrder>();
@@ -138,9 +138,9 @@ test("without agents an order-level recording gives its own levels after every r
   );
 });
 
-test("beside agents no level stands for more than its recorded orders have left", () => {
+test("beside agents no level stands for more than its recorded orders have left", async () => {
   const steps = fc.tuple(orderEvents, fc.array(agentOrder, { minLength: 1, maxLength: 60 }));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, ([events, orders]) => {
       const market = new RecordedMarket();
       const live = new Map<number, RecordedOrder>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { Side } from "../../model/side.ts";
@@ -41,8 +41,8 @@ const step = fc.record({
   removes: fc.integer({ min: 0, max: 4 }),
 });
 
-test("levels keep their orders in order of arrival and find them by number", () => {
-  fc.assert(
+test("levels keep their orders in order of arrival and find them by number", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
       const levels = new RecordedLevels();
       const naive = new NaiveLevels();

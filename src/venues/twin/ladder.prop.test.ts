@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Ladder, UNSEEN } from "./ladder.ts";
 
@@ -8,8 +8,8 @@ const step = fc.record({
   lots: fc.integer({ min: 1, max: 9 }),
 });
 
-test("a ladder holds what a map of prices does, best first, and reports every canceled lot", () => {
-  fc.assert(
+test("a ladder holds what a map of prices does, best first, and reports every canceled lot", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(0, 1), fc.array(step, { size: "medium" }), (side, steps) => {
       const ladder = new Ladder(side, 3);
       const plain = new Map<number, number>();

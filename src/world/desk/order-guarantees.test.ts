@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import type { Played, Step } from "../../testing/desk/order-scene.ts";
@@ -40,7 +40,7 @@ describe("a reduce-only order never opens a position", () => {
     expect(play({ ann: [LONG, ...steps], zoe: [...BOOK, buy(3000, 20, 1011)] }).lots).toBe(0);
   });
 
-  test("in any sequence of orders and replaces", () => {
+  test("in any sequence of orders and replaces", async () => {
     const step = fc.record({
       kind: fc.constantFrom("reduce", "plain", "replace", "bid"),
       gapMs: fc.integer({ min: 0, max: 3 }),
@@ -63,7 +63,7 @@ describe("a reduce-only order never opens a position", () => {
       expect(fills.filter(({ orderId, lotsAfter }) => reduces[orderId] && lotsAfter < 0)).toEqual([]);
       expect(world.desks[0].path.execution.orders.working).toEqual([]);
     });
-    fc.assert(property, { numRuns: extent({ suite: 40, soak: 3000 }) });
+    await fc.assert(property, { numRuns: extent({ suite: 40, soak: 3000 }) });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 
@@ -31,13 +31,13 @@ test.each(STYLES)("the YAML library gets no days of %j", (text) => {
   expect(parseInstruments(text, "i.yaml")).toEqual(FILE);
 });
 
-test("a damaged file means what it means to the YAML library", () => {
+test("a damaged file means what it means to the YAML library", async () => {
   const edit = fc.tuple(
     fc.nat(160),
     fc.nat(2),
     fc.constantFrom("", " ", "\n", "#", " # a\n", '"', ",", "}", ":", "9", "0", "&a "),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...STYLES), fc.array(edit, { minLength: 1, maxLength: 2 }), (style, edits) => {
       const text = edits.reduce((all, [at, cut, added]) => all.slice(0, at) + added + all.slice(at + cut), style);
       const expected = outcomeOf(() => checkInstruments(new YamlSource(text, "i.yaml").value, "i.yaml"));

@@ -38,7 +38,7 @@ export function namesFunding(words: readonly string[]): boolean {
 }
 
 export function furtherColumnsOf(source: ColumnSource, wanted: WantedColumns): FurtherColumn[] {
-  const { port, market, ownTimeOf = (timeMs) => timeMs } = source;
+  const { port, market, ownTimeOf = (timeMs: number): number => timeMs } = source;
   const { words, ownColumns, givenColumns } = wanted;
   const columns = new Map<string, FurtherColumn[1]>();
   for (const [name, field] of Object.entries(FUNDING_COLUMNS))

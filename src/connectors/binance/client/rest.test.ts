@@ -56,7 +56,7 @@ test.each([
   ["Ed25519", null, generateKeyPairSync("ed25519")],
   ["RSA", "sha256", generateKeyPairSync("rsa", { modulusLength: 1024 })],
 ])("an %s key signs", (_name, digest, { privateKey, publicKey }) => {
-  const signature = signerOf(privateKey.export({ type: "pkcs8", format: "pem" }).toString())("a=1");
+  const signature = signerOf(privateKey.export({ type: "pkcs8", format: "pem" }))("a=1");
   expect(verify(digest, Buffer.from("a=1"), publicKey, Buffer.from(signature, "base64"))).toBe(true);
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { BinanceBookSync, type BookFrame, type BookSink, type BookSnapshot, type Diff } from "./book-sync.ts";
@@ -81,7 +81,7 @@ function snapshotAt(bookAt: Venue["bookAt"], lastUpdateId: number): BookSnapshot
   return { ...frameOf(bookAt(lastUpdateId).map((qty, price) => [price, qty] as const)), lastUpdateId };
 }
 
-test("a book that says it is synchronised is the venue's, whatever was lost, repeated or late", () => {
+test("a book that says it is synchronised is the venue's, whatever was lost, repeated or late", async () => {
   const events = fc.array(
     fc.record({
       /** What happens to the next diff, or a snapshot of some moment of the venue instead. */
@@ -91,7 +91,7 @@ test("a book that says it is synchronised is the venue's, whatever was lost, rep
     { maxLength: 120 },
   );
   let synchronisedSteps = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(venue, events, ({ isSpot, diffs, bookAt, ids }, script) => {
       const follower = new Follower();
       const sync = new BinanceBookSync(isSpot ? "spot" : "usdm", follower);

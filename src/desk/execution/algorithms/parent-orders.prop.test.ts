@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../../../core/random.ts";
@@ -123,8 +123,8 @@ class Market {
   }
 }
 
-test("whatever a market does, parts never pass the order, all fills count, and every order ends", () => {
-  fc.assert(
+test("whatever a market does, parts never pass the order, all fills count, and every order ends", async () => {
+  await fc.assert(
     fc.property(
       fc.nat(),
       algorithm,

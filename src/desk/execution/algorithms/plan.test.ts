@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Algorithm } from "../../model/parent-plan.ts";
 import { isWorkable, slicesOf, targetOf } from "./plan.ts";
@@ -40,7 +40,7 @@ test("the more urgent, the earlier; not urgent is evenly", () => {
   expect(shortfall(6)[0]).toBeGreaterThan(first);
 });
 
-test("every schedule rises, ends with the order and gives nothing twice", () => {
+test("every schedule rises, ends with the order and gives nothing twice", async () => {
   const algorithm = fc.oneof(
     fc.record({
       kind: fc.constant("twap" as const),
@@ -61,7 +61,7 @@ test("every schedule rises, ends with the order and gives nothing twice", () => 
       urgency: fc.double({ min: 0, max: 20, noNaN: true }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(algorithm, fc.integer({ min: 1, max: 1_000_000 }), (drawn, lots) => {
       const targets = targetsOf(drawn, lots);
       expect(targets.at(-1)).toBe(lots);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { NS_PER_MINUTE } from "../../../core/units.ts";
@@ -30,7 +30,7 @@ describe("an order that takes goes", () => {
   });
 });
 
-test("parts never pass the order, what is shown, or the limit, and no cheaper lot is left behind", () => {
+test("parts never pass the order, what is shown, or the limit, and no cheaper lot is left behind", async () => {
   const offer = fc.record({
     touchTicks: fc.integer({ min: 0, max: 20 }),
     touchLots: fc.integer({ min: 0, max: 20 }),
@@ -42,7 +42,7 @@ test("parts never pass the order, what is shown, or the limit, and no cheaper lo
     lots: fc.integer({ min: 1, max: 60 }),
     limitTicks: fc.option(fc.integer({ min: 1, max: 20 }), { nil: undefined }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(order, fc.array(offer, { maxLength: 5 }), (wanted, drawn) => {
       const from = drawn.map((each, market) => ({ ...each, market }));
       const routes = takingRoutes(wanted, from);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import type { PositionSize } from "./position-size.ts";
@@ -22,8 +22,8 @@ const facts = fc.record({
   volatilityMillionths: fc.integer({ min: 0, max: 1e6 }),
 });
 
-test("one lot more would be too many, and never is what is at risk more than the share that was given", () => {
-  fc.assert(
+test("one lot more would be too many, and never is what is at risk more than the share that was given", async () => {
+  await fc.assert(
     fc.property(size, facts, (wanted, known) => {
       const lots = lotsOf(wanted, known);
       expect(Number.isSafeInteger(lots) && lots >= 0).toBe(true);
@@ -37,8 +37,8 @@ test("one lot more would be too many, and never is what is at risk more than the
   );
 });
 
-test("size never falls with more equity, and never rises with more risk per lot", () => {
-  fc.assert(
+test("size never falls with more equity, and never rises with more risk per lot", async () => {
+  await fc.assert(
     fc.property(size, facts, fc.integer({ min: 0, max: 1e9 }), (wanted, known, more) => {
       const lots = lotsOf(wanted, known);
       expect(lotsOf(wanted, { ...known, equity: known.equity + more })).toBeGreaterThanOrEqual(lots);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ATR, BollingerBands, EMA, MACD, RSI, SMA } from "trading-signals";
 import { expect, test } from "vitest";
 
@@ -89,8 +89,8 @@ function valuesAt(store: FeatureStore, nowNs: number): Record<string, number> {
   return Object.fromEntries(FEATURES.map(({ name }, place) => [name, store.valueAt(0, place, nowNs)]));
 }
 
-test("a value depends only on the history up to its time, not on earlier reads", () => {
-  fc.assert(
+test("a value depends only on the history up to its time, not on earlier reads", async () => {
+  await fc.assert(
     fc.property(happenings, (all) => {
       const { events, looks } = historyOf(all);
       const play = (store: FeatureStore, number: number): void => {
@@ -111,8 +111,8 @@ test("a value depends only on the history up to its time, not on earlier reads",
   );
 });
 
-test("each feature matches its definition, computed from the whole history at once", () => {
-  fc.assert(
+test("each feature matches its definition, computed from the whole history at once", async () => {
+  await fc.assert(
     fc.property(happenings, (all) => {
       const { events, looks } = historyOf(all);
       const end = looks[looks.length - 1];

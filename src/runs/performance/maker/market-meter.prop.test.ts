@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { Side } from "../../../model/side.ts";
@@ -28,7 +28,7 @@ const step = fc.record({
   lateMs: fc.constantFrom(0, 0, 30, 5_000),
 });
 
-test("parts and markouts are those of a checker that keeps everything, and the parts add up to the profit", () => {
+test("parts and markouts are those of a checker that keeps everything, and the parts add up to the profit", async () => {
   const steps = fc.array(step, { maxLength: 150, size: "max" });
   const property = fc.property(steps, fc.integer({ min: -9, max: 9 }), (all, heldLots) => {
     const meter = new MarketMeter(0);
@@ -68,7 +68,7 @@ test("parts and markouts are those of a checker that keeps everything, and the p
       expect([buy?.bp ?? NaN, sell?.bp ?? NaN]).toEqual(expected);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("only rounding is assigned to the inventory", () => {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RunsFolder } from "../../../testing/recorded-run.ts";
@@ -30,7 +30,7 @@ function expectRows<Value>(
   expect(written).toHaveLength(expected.length);
 }
 
-test("numbers are written with fourteen digits, exactly as JavaScript rounds them", () => {
+test("numbers are written with fourteen digits, exactly as JavaScript rounds them", async () => {
   const exponent = fc.integer({ min: -24, max: 3 });
   const withExponent = (digits: fc.Arbitrary<string | number>): fc.Arbitrary<number> =>
     fc
@@ -46,26 +46,26 @@ test("numbers are written with fourteen digits, exactly as JavaScript rounds the
     withExponent(fc.nat(999).map((rest) => `99999999999999.${rest}`)),
   );
   expectRows(
-    [0, -0, NaN, Infinity, 1e-6, 1e14, ...fc.sample(numbers, SAMPLES)],
+    [0, -0, NaN, Infinity, 1e-6, 1e14, ...(await fc.sample(numbers, SAMPLES))],
     (file, value) => file.number(value),
     (value) => (Number.isFinite(value) ? String(Number(value.toPrecision(14))) : ""),
   );
 });
 
-test("times are written as in ISO 8601, with milliseconds only where there are some", () => {
+test("times are written as in ISO 8601, with milliseconds only where there are some", async () => {
   const seconds = fc.noBias(fc.integer({ min: -1e10, max: 3e11 }));
   const times = fc.tuple(seconds, fc.constantFrom(0, 0.5, -0.25, 7, 120, 999)).map(([whole, ms]) => 1_000 * whole + ms);
   expectRows(
-    [0, 86_399_999.9, 86_400_000, ...fc.sample(times, SAMPLES)],
+    [0, 86_399_999.9, 86_400_000, ...(await fc.sample(times, SAMPLES))],
     (file, timeMs) => file.time(timeMs),
     (timeMs) => new Date(timeMs).toISOString().replace(".000", ""),
   );
 });
 
-test("texts of any length are quoted and disarmed as in `csvRow`", () => {
+test("texts of any length are quoted and disarmed as in `csvRow`", async () => {
   const texts = fc.string({ unit: fc.constantFrom("a", "b", "1", " ", "é", "😀", ...'=+-@\t\r\n",'.split("")) });
   expectRows(
-    ["x".repeat(200_000), "é".repeat(100_000), ...fc.sample(texts, SAMPLES)],
+    ["x".repeat(200_000), "é".repeat(100_000), ...(await fc.sample(texts, SAMPLES))],
     (file, text) => file.text(text),
     (text) => csvRow([text]),
   );
