@@ -80,6 +80,11 @@ export default defineConfig({
       rules: { "typescript/no-unsafe-assignment": "off" },
     },
     {
+      // uPlot's enums exist only in its types, so their values are written as numbers.
+      files: ["web/parts/series-chart.tsx"],
+      rules: { "typescript/no-unsafe-enum-assignment": "off" },
+    },
+    {
       // An example is one agent in one file, and a scenario names it by its path: a default export is its only name.
       files: [
         "examples/**/*.ts",

@@ -97,7 +97,6 @@ export function SeriesChart({
             values: ({ scales: { x } }, times) =>
               times.map((ns) => axisText(timeText?.(ns) ?? clockText(run, ns), Number(x.max) - Number(x.min))),
           },
-          // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- uPlot's enum of sides exists only in its types
           { ...axis, side: 1, size: 76, values: (_, values) => values.map(numberText) },
         ],
         series: [

@@ -1,7 +1,5 @@
 """The engine's process, which plays all episodes of one environment."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

@@ -1,7 +1,5 @@
 """One learner in one market."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Many independent markets in one process."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Series are declared here and computed by the engine."""
 
-from __future__ import annotations
-
 import math
 import traceback
 from collections.abc import Callable, Mapping, Sequence

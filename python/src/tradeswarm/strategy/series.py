@@ -1,7 +1,5 @@
 """What a strategy holds of a series. The engine computes it."""
 
-from __future__ import annotations
-
 import math
 import operator
 from collections.abc import Callable

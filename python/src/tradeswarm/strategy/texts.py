@@ -1,7 +1,5 @@
 """What a strategy holds of a column of text. The engine keeps the texts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 
