@@ -11,7 +11,7 @@ import sys
 import venv
 from dataclasses import dataclass
 from pathlib import Path
-from urllib.request import ProxyHandler, build_opener
+from urllib.request import HTTPCookieProcessor, ProxyHandler, build_opener
 
 import pytest
 
@@ -87,7 +87,7 @@ def test_the_dashboard_is_served_until_ctrl_c(machine: Machine) -> None:
     with machine.start("tradeswarm dashboard") as process:
         try:
             address = read_until(process, r"http://127\.0\.0\.1:\S+")
-            assert b"<script" in build_opener(ProxyHandler({})).open(address).read()
+            assert b"<script" in build_opener(ProxyHandler({}), HTTPCookieProcessor()).open(address).read()
         finally:
             process.send_signal(signal.SIGINT)
         process.communicate()

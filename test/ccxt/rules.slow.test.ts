@@ -67,8 +67,9 @@ describe.each(EXCHANGES)("%s", (exchange) => {
 
   test("a download brings funding rates if it is of a perpetual", async () => {
     const venue = await startVenue(exchange);
-    const hourMs = Math.floor(venue.nowMs / 3_600_000) * 3_600_000;
-    const [from, to] = [10, 2].map((hours) => new Date(hourMs - hours * 3_600_000).toISOString());
+    // Funding is paid every eight hours, so one payment lies in the middle of this period, whatever the time of day.
+    const lastPaidMs = venue.nowMs - (venue.nowMs % (8 * 3_600_000));
+    const [from, to] = [12, 4].map((hours) => new Date(lastPaidMs - hours * 3_600_000).toISOString());
     const flags = ["--exchange", exchange, "--address", venue.spec.address!, "--from", from, "--to", to];
     const { listed, funding } = await place.json("data", "download", symbol, ...flags, "--interval", "2m");
     expect([listed, funding]).toMatchObject([{ isPerpetual: venue.isPerp }, venue.isPerp ? { count: 1 } : undefined]);
