@@ -87,7 +87,7 @@ BOT_METHODS = (
     *("advise_indicators", "advise_entry", "advise_exit", "ft_advise_signals", "ft_bot_start", "ft_bot_cleanup"),
     *("ft_stoploss_adjust", "ft_stoploss_reached", "ft_check_timed_out", "ft_plot_annotations"),
     *("enumerate_parameters", "get_no_optimize_params", "load_params_from_file", "ft_load_hyper_params"),
-    "ft_set_special_params_from_file",
+    *("ft_set_special_params_from_file", "ft_set_api_params", "ft_used_params"),
     # Earlier versions of Freqtrade had these.
     *("should_sell", "stop_loss_reached", "get_signal", "advise_buy", "advise_sell"),
 )
