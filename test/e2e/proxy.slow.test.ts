@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, request as forward } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { pipeline } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -25,14 +25,25 @@ export default ({ market }) => ({
 const FILE = ["buy-and-leave.mjs", "--symbol=BTCUSDT", "--cash=1000"];
 const LIVE = ["live", ...FILE, "--confirm=buy-and-leave", "--no-dashboard"];
 
-/** Sets up a proxy that leads to one server. @returns its own address: only a tunnel to that reaches the server */
+/** Sets up a proxy that leads to one server. @returns its own address: only a proxy's request or tunnel to that reaches the server */
 async function proxyTo(server: string): Promise<URL> {
-  const proxy = createServer((_, response) => response.writeHead(403).end()).listen(0, "127.0.0.1");
+  const login = `Basic ${btoa("me:p@ss")}`;
+  const proxy = createServer().listen(0, "127.0.0.1");
   await once(proxy, "listening");
   onTestFinished(() => void proxy.close());
   const host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  // A request without TLS names its whole address, and needs no tunnel.
+  proxy.on("request", (request, response) => {
+    const { method, headers } = request;
+    const url = URL.parse(request.url!);
+    if (url?.host !== host || headers["proxy-authorization"] !== login) return void response.writeHead(403).end();
+    const passed = forward(server, { method, headers, path: url.pathname + url.search }, (answer) =>
+      pipeline(answer, response.writeHead(answer.statusCode!, answer.headers), () => undefined),
+    );
+    pipeline(request, passed, () => undefined);
+  });
   proxy.on("connect", ({ url, headers }, client) => {
-    if (url !== host || headers["proxy-authorization"] !== `Basic ${btoa("me:p@ss")}`)
+    if (url !== host || headers["proxy-authorization"] !== login)
       return void client.end("HTTP/1.1 403 Forbidden\r\n\r\n");
     client.write("HTTP/1.1 200 OK\r\n\r\n");
     pipeline(client, connect(Number(new URL(server).port), "127.0.0.1"), client, () => undefined);
