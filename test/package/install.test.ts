@@ -103,7 +103,7 @@ test("strict TypeScript accepts every module, an agent and a program that uses t
     ),
   ];
   const compiler = join(ROOT, "node_modules", "typescript", "bin", "tsc");
-  const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2026", "--types", "node"];
+  const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2025", "--types", "node"];
   expect(inProject(process.execPath, compiler, ...options, ...files)).toBe("");
 });
 

@@ -18,7 +18,7 @@ export function declaredParts(isOpaque: (part: string) => boolean): Set<string> 
     const program = api.createProgram([PORT], {
       strict: true,
       module: ModuleKind.NodeNext,
-      lib: ["es2026"],
+      lib: ["es2025"],
       types: [],
     });
     const { checker } = program.getProject();
