@@ -87,6 +87,7 @@ export class TableProxy {
   #start(agent: RunningAgent, hasWeights: boolean): void {
     const hosted = hostedOf(agent);
     const { port } = hosted.host;
+    strategyOf(hosted).isTable = true;
     if (port.table !== undefined) {
       this.#follower = followerOf(port.table, this.#made.terms, hosted);
       return;
