@@ -12,6 +12,7 @@ from array import array
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import date
+from itertools import pairwise
 from pathlib import Path
 from types import BuiltinFunctionType, CodeType, FunctionType, ModuleType
 from typing import Any
@@ -129,6 +130,8 @@ def _variables_of(function: FunctionType) -> Iterator[tuple[str, object]]:
 
     words = {step.argval for step in steps if isinstance(step.argval, str)}
     yield from ((word, _UNSEEN) for word in words if _CHANNEL.fullmatch(word.partition(".")[0]))
+    if len(items := _appended_constants(steps)) > _SETTINGS_MAX:
+        yield f"the code of {function.__name__}", items
     for step in steps:
         is_list = isinstance(step.argval, tuple | frozenset) and len(step.argval) > _SETTINGS_MAX
         if is_list or (isinstance(step.argval, str | int) and _DATE.search(str(step.argval))):
@@ -137,6 +140,15 @@ def _variables_of(function: FunctionType) -> Iterator[tuple[str, object]]:
     if read & {"globals", "eval"}:
         spaces.append(function.__globals__)
     yield from ((word, space[word]) for space in spaces for word in sorted(words & space.keys()))
+
+
+def _appended_constants(steps: list[dis.Instruction]) -> list[object]:
+    """Python may compile a long list or set, as it is typed in the code, into one step for each item."""
+    return [
+        step.argval
+        for step, following in pairwise(steps)
+        if step.opname in ("LOAD_CONST", "LOAD_SMALL_INT") and following.opname in ("LIST_APPEND", "SET_ADD")
+    ]
 
 
 def _instructions(code: CodeType) -> Iterator[dis.Instruction]:

@@ -36,7 +36,9 @@ def _find_words(kind: type) -> frozenset[str]:
         elif isinstance(value, FunctionType) and _is_users(value.__module__):
             pending += _parts_of_function(value)
         elif isinstance(value, type):
-            pending += [part for each in value.__mro__ if _is_users(each.__module__) for part in vars(each).values()]
+            members = [member for each in value.__mro__ if _is_users(each.__module__) for member in vars(each).items()]
+            # Python lists there the attributes that the methods set, whether or not anything reads them.
+            pending += [part for name, part in members if name != "__static_attributes__"]
         elif isinstance(value, staticmethod | classmethod):
             pending.append(value.__func__)
         elif isinstance(value, list | tuple | set | frozenset | dict) and len(value) <= _ITEMS_MAX:
