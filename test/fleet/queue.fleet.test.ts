@@ -17,10 +17,10 @@ const places = new Workplace();
 const agentText = (signals: Workplace): string => `import { appendFileSync, existsSync } from "node:fs";
 import { qty } from "../lib/qty.ts";
 let bars = 0;
-export default ({ market, parameters: { day = 1 } }) => ({
+export default ({ market, parameters: { day = 1, fault } }) => ({
   onBar(agent) {
-    if (day === "throw") throw new Error("no");
-    if (day === "crash") process.getBuiltinModule("child_process").execSync("kill -9 " + process.pid);
+    if (fault === "throw") throw new Error("no");
+    if (fault === "crash") process.getBuiltinModule("child_process").execSync("kill -9 " + process.pid);
     if (++bars !== day) return;
     appendFileSync(${JSON.stringify(signals.file("starts"))}, String(day));
     while (day === 4 && existsSync(${JSON.stringify(signals.file("gate"))}))
@@ -250,11 +250,11 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   test("an agent that throws or crashes fails its command, and not the worker", async () => {
     const { worker, submit } = await setUp();
     worker();
-    await expectEnd(submit(`${BACKTEST} --set day=crash`), 1, /failed 3 times.*SIGKILL/);
-    await expectEnd(submit(`${BACKTEST} --set day=throw`), 2, /failed in onBar.*\(agents\/a\.ts:\d/s);
-    expect(await resultOf(submit("sweep agents/a.ts --data days.csv --vary day=1,throw --json"))).toMatchObject({
-      failures: [{ parameters: { day: "throw" } }],
-      variants: [{ parameters: { day: 1 } }],
+    await expectEnd(submit(`${BACKTEST} --set fault=crash`), 1, /failed 3 times.*SIGKILL/);
+    await expectEnd(submit(`${BACKTEST} --set fault=throw`), 2, /failed in onBar.*\(agents\/a\.ts:\d/s);
+    expect(await resultOf(submit("sweep agents/a.ts --data days.csv --vary fault=none,throw --json"))).toMatchObject({
+      failures: [{ parameters: { fault: "throw" } }],
+      variants: [{ parameters: { fault: "none" } }],
     });
   });
 
