@@ -91,7 +91,7 @@ def _result_of(method: object) -> object:
         return _COMPUTED
     steps = [step for step in dis.get_instructions(method) if step.opname not in _WITHOUT_EFFECT]
     match [(step.opname, step.argval) for step in steps]:
-        case [("LOAD_CONST" | "RETURN_CONST" | "LOAD_SMALL_INT", constant)]:
+        case [("LOAD_CONST" | "LOAD_COMMON_CONSTANT" | "LOAD_SMALL_INT", constant)]:
             return constant
         case [("LOAD_FAST" | "LOAD_FAST_BORROW", name)]:
             return Argument(name)

@@ -33,6 +33,7 @@ _CHANNEL = re.compile(
     r"|httpx|yfinance|ccxt|pandas_datareader|read_(?:parquet|feather|hdf|orc|sql\w*)|scan_(?:csv|parquet)"
 )
 """Packages and functions that reach data without `open`."""
+_CONSTANT_LOADS = ("LOAD_CONST", "LOAD_COMMON_CONSTANT", "LOAD_SMALL_INT")
 _UNSEEN = object()
 _WITHOUT_DATA = ("logging", "talib", "tradeswarm", "typing", "zoneinfo", "pytz", "dateutil", "_io", "ipykernel")
 
@@ -147,7 +148,7 @@ def _appended_constants(steps: list[dis.Instruction]) -> list[object]:
     return [
         step.argval
         for step, following in pairwise(steps)
-        if step.opname in ("LOAD_CONST", "LOAD_SMALL_INT") and following.opname in ("LIST_APPEND", "SET_ADD")
+        if step.opname in _CONSTANT_LOADS and following.opname in ("LIST_APPEND", "SET_ADD")
     ]
 
 
