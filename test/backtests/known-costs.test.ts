@@ -98,6 +98,7 @@ describe("slippage", () => {
     ["half of a stated tick", 100, { tick: 1 }, 100.5, 99.5],
     ["nothing if that is stated", 0.0151, { slippage: 0 }, 0.0151, 0.0151],
     ["a stated rate that is far less than a tick", 0.0151, { slippage: "10bp" }, 0.0151151, 0.0150849],
+    ["a stated rate, rounded to a fine tick", 100.01, { slippage: "5bp" }, 100.07, 99.95],
   ])("a market order pays %s", async (_, price, options, bought, sold) => {
     for (const [qty, paid] of [
       [100, bought],

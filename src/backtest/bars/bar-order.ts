@@ -47,7 +47,7 @@ export interface BarFill {
   readonly side: Side;
   /** On the grid, as the agent and its exits get it. Slippage is rounded against the trader. */
   readonly priceTicks: Ticks;
-  /** The price that the account pays and the record has. With slippage it may lie between two ticks. */
+  /** The price that the account pays and the record has. With slippage it may lie between two coarse ticks. */
   readonly paidTicks: number;
   readonly qtyLots: Lots;
   readonly liquidity: "maker" | "taker";
@@ -183,12 +183,13 @@ export function onGrid(side: Side, paidTicks: number): Ticks {
   return side === Side.buy ? Math.ceil(paidTicks) : Math.floor(paidTicks);
 }
 
-/** In ticks, and not rounded. */
+/** In whole ticks, rounded up. A coarse tick is split, because rounding would there cost far more than was stated. */
 export function slippageAt(marketTicks: Ticks, { slippageMillionths, halfSpreadTicks = 0 }: FillRules): number {
   const ticks = Math.abs(marketTicks);
-  return halfSpreadTicks > 0 && halfSpreadTicks >= HALF_SPREAD_MIN * ticks
-    ? halfSpreadTicks
-    : (ticks * slippageMillionths) / 1e6;
+  const noticeableTicks = HALF_SPREAD_MIN * ticks;
+  if (halfSpreadTicks > 0 && halfSpreadTicks >= noticeableTicks) return halfSpreadTicks;
+  const statedTicks = (ticks * slippageMillionths) / 1e6;
+  return noticeableTicks <= 0.5 ? statedTicks : Math.ceil(statedTicks);
 }
 
 /** The fewest lots by which a long position can be reduced at this price. */
