@@ -71,6 +71,8 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     const lastPaidMs = venue.nowMs - (venue.nowMs % (8 * 3_600_000));
     const [from, to] = [12, 4].map((hours) => new Date(lastPaidMs - hours * 3_600_000).toISOString());
     const flags = ["--exchange", exchange, "--address", venue.spec.address!, "--from", from, "--to", to];
+    // A download adds to its file, so this one has its own.
+    flags.push("--out", `funded/${exchange}.parquet`);
     const { listed, funding } = await place.json("data", "download", symbol, ...flags, "--interval", "2m");
     expect([listed, funding]).toMatchObject([{ isPerpetual: venue.isPerp }, venue.isPerp ? { count: 1 } : undefined]);
   });
