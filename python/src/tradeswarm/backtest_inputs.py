@@ -28,7 +28,6 @@ import io
 import linecache
 import pickle
 import sys
-from annotationlib import Format
 from pathlib import Path
 
 if sys.version_info[:2] != {version!r}:
