@@ -66,7 +66,7 @@ def test_a_file_that_is_read_is_noted() -> None:
         ("\n @property\n def signal(self): return KNOWN", "not checked"),
         ("\n def __init__(self): import yfinance", "not checked"),
         (f"\n def __init__(self): self.ups = {[0, 1] * 30}", "not checked"),
-            (f"\n def __init__(self): self.ups = {[True, False] * 30}", "not checked"),
+        (f"\n def __init__(self): self.ups = {[True, False] * 30}", "not checked"),
     ],
 )
 def test_a_class_passes_only_without_data(body: str, severity: str) -> None:
