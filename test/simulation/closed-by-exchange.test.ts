@@ -70,6 +70,18 @@ describe.each(["buy", "sell"] as const)("after entries that %s", (side) => {
     expect([...rememberPortfolio(rig.desk.path.portfolio)]).toContainEqual({ kind: "accountCharged", charge });
   });
 
+  test("a charge that is listed before its fill counts once, although the fill brings it again after a restart", () => {
+    const rig = open().submit(entry(2_000)).submit(entry(1_000), 2).run(6);
+    Object.assign(rig.faults, { isStreamDown: true, listLagMs: 60_000 });
+    rig.charges.push({ market: 0, kind: "liquidation", units: BigInt(CHARGE.chargeUnits), atNs: rig.nowNs });
+    rig.account.closeByExchange("liquidation", CHARGE);
+    rig.faults.isStreamDown = false;
+    expect(profits(rig.run(15))).toEqual([0, -10.6, -5.3]);
+    rig.crash().faults.listLagMs = 0;
+    expect(profits(rig.start().run(30))).toEqual([0, -11.2, -5.6]);
+    expect(rig.standbyHash()).toBe(rig.desk.memory.hash());
+  });
+
   test("the share of the owner's lots stays with the house", () => {
     const rig = open().submit(entry(1_000)).byHand(Side[side], 2_000).run(1);
     rig.account.closeByExchange("liquidation", CHARGE);
