@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
+import { RandomStream } from "../../src/core/random.ts";
 import { SeriesFile } from "../../src/data/followed/series-file.ts";
 import { type OwnFileOptions, readOwnData } from "../../src/data/own/read-own-data.ts";
 import { timeText } from "../../src/data/time/bar-time.ts";
@@ -45,6 +46,7 @@ test.each<[string, string, string, OwnFileOptions?]>([
   ["events a minute apart", inMarch("10:17 10:18 13:42 | 16:00"), "2024-03-05 16:00"],
   ["the times of writing", inMarch("10:00:03 11:00:03 12:00:03 13:00:03"), "2024-03-04 13:00:03"],
   ["the last minutes of hours", inMarch("10:59 11:59 12:59 13:59"), "2024-03-04 13:59"],
+  ["periods that begin at an odd minute", inMarch("00:07 04:07 08:07 12:07"), "2024-03-04 16:07"],
   ["weekly releases", "2024-03-07T13:30 2024-03-14T13:30 2024-03-21T13:30 2024-03-28T13:30", "2024-03-28 13:30"],
   ["one first of a month", "2024-06-01", "2024-06-02 00:00"],
   ["first days", "2024-01-01 2024-02-01", "2024-03-01 00:00"],
@@ -60,6 +62,7 @@ test.each<[string, string, string, OwnFileOptions?]>([
   ["Fridays", "2024-03-01 2024-03-08 2024-03-15 2024-03-22", "2024-03-23 00:00"],
   ["meetings on Wednesdays", "2024-01-31 2024-03-20 2024-05-01 2024-06-12 2024-07-31", "2024-08-01 00:00"],
   ["every third day", "2024-03-01 2024-03-04 2024-03-07 2024-03-10", "2024-03-13 00:00"],
+  ["periods of 36h", "2024-03-04T00:00 2024-03-05T12:00 2024-03-07T00:00 2024-03-08T12:00", "2024-03-10 00:00"],
   ["months in a zone", "2024-09-01 2024-10-01 2024-11-01", "2024-12-01 05:00", NEW_YORK],
   ["a day of 25 hours", "2024-03-01T00:00-05:00 2024-11-03T00:00-04:00", "2024-11-04 05:00"],
   ["months in a rare zone", "2024-05-01T00:00+09:30 2024-06-01T00:00+09:30", "2024-06-30 14:30"],
@@ -90,6 +93,36 @@ test("a column or a symbol may have longer periods than its table", async () => 
   ]);
   const long = `date,symbol,x\n${days.map((day) => `${day.endsWith("01") ? `${day},A,1\n` : ""}${day},B,1\n`).join("")}`;
   expect((await knownOf(long)).slice(0, 2)).toEqual(["2024-02-01 00:00", "2024-01-02 00:00"]);
+});
+
+/** `count` times, each a step after the one before. */
+const timesFrom = (first: string, hours: number, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => new Date(Date.parse(first) + at * hours * 3_600_000).toISOString());
+const monthsFrom = (year: number, months: number, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => new Date(Date.UTC(year, at * months)).toISOString());
+
+test.each([
+  ["4h, then mostly hours", [...timesFrom("2024-03-01", 4, 12), ...timesFrom("2024-03-03", 1, 100)]],
+  ["mostly 4h, then hours", [...timesFrom("2024-03-01", 4, 120), ...timesFrom("2024-03-21", 1, 6)]],
+  ["hours, then 4h", [...timesFrom("2024-03-01", 1, 96), ...timesFrom("2024-03-05", 4, 12)]],
+  ["days, then hours", [...timesFrom("2024-03-01", 24, 20), ...timesFrom("2024-03-21", 1, 200)]],
+  ["weeks, then days", [...timesFrom("2024-01-01", 168, 10), ...timesFrom("2024-03-11", 24, 60)]],
+  ["months, then days", [...monthsFrom(2023, 1, 12), ...timesFrom("2024-01-01", 24, 18)]],
+  [
+    "quarters, months and days",
+    [...monthsFrom(2020, 3, 12), ...monthsFrom(2023, 1, 12), ...timesFrom("2024-01-01", 24, 40)],
+  ],
+])("each number of %s counts from the end of its own period", async (_, times) => {
+  const known = await knownOf(csvOf(times.join(" ")));
+  expect(known.slice(0, -1)).toEqual(times.slice(1).map((time) => timeText(Date.parse(time))));
+});
+
+test("rows that are missing by chance make no longer periods", async () => {
+  const random = RandomStream.named(1, "missing", "rows");
+  for (const keptShare of [0.1, 0.5, 0.7, 0.9]) {
+    const times = timesFrom("2024-01-01", 1, 5_000).filter(() => random.chance(keptShare));
+    expect(await knownOf(csvOf(times.join(" ")))).toEqual(times.map((time) => timeText(Date.parse(time) + 3_600_000)));
+  }
 });
 
 test("times of day without a zone are refused beside a market that has one", async () => {

@@ -27,7 +27,8 @@ function keepsPace(sortedMs: Float64Array): boolean {
   if (stepsMs.length === 1) return DAY_MS % usualMs === 0;
   const isUsual = (stepMs: number): boolean => Math.abs(stepMs - usualMs) <= STEP_TOLERANCE * usualMs;
   const midnights = [...sortedMs.keys()].filter((at) => timeOfDay(sortedMs[at]) === 0);
-  const inStep = midnights.filter((at) => isUsual(stepsMs[at - 1]) || isUsual(stepsMs[at]));
+  // A series may have been daily for a stretch of time.
+  const inStep = midnights.filter((at) => isUsual(stepsMs[at - 1]) || isUsual(stepsMs[at]) || stepsMs[at] === DAY_MS);
   return 2 * stepsMs.filter(isUsual).length > stepsMs.length && 2 * inStep.length > midnights.length;
 }
 

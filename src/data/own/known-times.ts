@@ -2,6 +2,7 @@
 import { intervalText, DAY_MS, HOUR_MS, WEEK_MS } from "../../core/bar-interval.ts";
 import { calendarOf, zoneOfMidnights } from "../time/time-zones.ts";
 import { type Grid, gridOf, gridOfPart, gridText, type Labels, periodEnds } from "./stamp-grid.ts";
+import { type Stretch, stretchesOf } from "./stamp-stretches.ts";
 import type { Stamps } from "./stamps.ts";
 
 /** A series with this share of its table's times keeps the table's grid. */
@@ -35,7 +36,7 @@ export class KnownTimes {
   readonly #candleMs: number;
   /** When the numbers of each row count, unless their column has longer periods. */
   readonly #ofNumbers: Float64Array;
-  #hasSlowerSeries = false;
+  #hasSlowerSeries: boolean;
 
   constructor(table: TableTimes) {
     const { times, marks, markets, droppedMs } = table;
@@ -45,7 +46,9 @@ export class KnownTimes {
     const zone = this.#mayHaveGrid ? lostZoneOf(times, all) : undefined;
     this.#times = zone === undefined ? times : asDates(times, zone);
     this.#labels = zone === undefined ? all : labelsOf(this.#times, everyRow, droppedMs);
-    this.#grid = this.#mayHaveGrid ? this.#unlessDays(gridOf(this.#labels)) : undefined;
+    const stretches = this.#mayHaveGrid ? stretchesOf(this.#labels, gridOf) : [];
+    this.#grid = this.#unlessDays(stretches.at(0)?.grid);
+    this.#hasSlowerSeries = stretches.length > 1;
     const stepMs = marks === "opening" && this.#grid === undefined ? usualStepMs(all) : 0;
     // The end of a day closes a daily candle, also when clocks change.
     this.#candleMs = stepMs === DAY_MS && this.#times.spans.has("day") ? 0 : stepMs;
@@ -53,7 +56,7 @@ export class KnownTimes {
     this.#ofNumbers = this.#times.endMs.map((endMs, row) =>
       this.#counted(row, Math.max(endMs, times.startMs[row] + this.#candleMs)),
     );
-    if (this.#grid !== undefined) this.#defer(this.#ofNumbers, everyRow, this.#labels, this.#grid);
+    this.#defer(this.#ofNumbers, everyRow, this.#labels, stretches);
     for (const rows of markets) this.#deferPart(this.#ofNumbers, rows);
     this.ofTexts = marks === "opening" ? this.#ofNumbers : times.endMs.map((endMs, row) => this.#counted(row, endMs));
   }
@@ -83,7 +86,7 @@ export class KnownTimes {
     if (unstated !== undefined && unstated > 0)
       sentences.push(`Rows with an empty known_at (${unstated}) count from ${byTime.replaceAll("its", "their")}.`);
     if (this.#hasSlowerSeries && unstated !== 0)
-      sentences.push("A column or a symbol with longer periods counts from their ends.");
+      sentences.push("A column, a symbol or a stretch of time with longer periods counts from their ends.");
     if (grid !== undefined && knownAt === undefined && marks === undefined) {
       if (holds.texts) sentences.push(`A text counts from ${momentText(times, "its")}.`);
       sentences.push("If its times say when each value was known, name their column known_at.");
@@ -120,14 +123,19 @@ export class KnownTimes {
     if (!this.#mayHaveGrid || rows.length === knownMs.length) return false;
     if (rows.length >= FULL_SHARE * this.#labels.startMs.length) return false;
     const labels = labelsOf(this.#times, rows);
-    const grid = this.#unlessDays(gridOfPart(labels));
-    const hasMoved = grid !== undefined && this.#defer(knownMs, rows, labels, grid);
+    const hasMoved = this.#defer(knownMs, rows, labels, stretchesOf(labels, gridOfPart));
     this.#hasSlowerSeries ||= hasMoved;
     return hasMoved;
   }
 
-  #defer(knownMs: Float64Array, rows: readonly number[], labels: Labels, grid: Grid): boolean {
-    const endsMs = periodEnds(labels, grid);
+  #defer(knownMs: Float64Array, rows: readonly number[], labels: Labels, stretches: readonly Stretch[]): boolean {
+    const periodic = stretches.flatMap((stretch) => {
+      const grid = this.#unlessDays(stretch.grid);
+      return grid === undefined ? [] : { ...stretch, grid };
+    });
+    if (periodic.length === 0) return false;
+    const endsMs = new Float64Array(labels.startMs.length).fill(-Infinity);
+    for (const stretch of periodic) endsMs.set(periodEnds(stretch.labels, stretch.grid), stretch.first);
     let hasMoved = false;
     let at = 0;
     for (const row of rows) {

@@ -66,7 +66,7 @@ export function gridText(grid: Grid): string {
 
 /** Labels on the first day or the first weekday of their months. */
 function monthsOf({ wallMs }: Labels): Grid | undefined {
-  if (wallMs[1] - wallMs[0] < 3 * WEEK_MS) return undefined;
+  if (wallMs[wallMs.length - 1] - wallMs[0] < 3 * WEEK_MS * (wallMs.length - 1)) return undefined;
   const dates = Array.from(wallMs, (ms) => new Date(ms));
   const steps = stepsOf(Float64Array.from(dates, (date) => 12 * date.getUTCFullYear() + date.getUTCMonth()));
   const isFirst = (date: Date): boolean => date.getUTCDate() <= (date.getUTCDay() === 1 ? 3 : 1);
@@ -88,7 +88,7 @@ function steadyGridOf({ startMs, wallMs }: Labels): Grid | undefined {
   const stepsMs = stepsOf(wallMs).map((ms) => withoutClockChange(ms));
   const [stepMs, count] = commonestOf(stepsMs);
   const share = count / (wallMs.length - 1);
-  if (stepMs < 1_000 || shareOf(startMs, (ms) => isRound(ms, stepMs)) < MOST) return undefined;
+  if (stepMs < 1_000 || shareOf(startMs, (ms) => isRound(ms, stepMs) || beginsMinute(ms)) < MOST) return undefined;
   // Entries at any time, each with its exit a fixed time later, repeat a step too. Their other steps do not fit it.
   const hasWholeGaps = shareOf(stepsMs, (ms) => ms % stepMs === 0) >= 0.9;
   if (stepMs < DAY_MS) {
@@ -106,7 +106,7 @@ function steadyGridOf({ startMs, wallMs }: Labels): Grid | undefined {
   }
   const isDaily = stepMs === DAY_MS && hasWholeGaps && count > 1;
   const hasPace = isDaily || (count >= REPEATS_MIN && share >= MOST);
-  return hasPace && stepMs % DAY_MS === 0 ? { stepMs } : undefined;
+  return hasPace ? { stepMs } : undefined;
 }
 
 /** Labels of which most are missing, as when only changes are kept, or of which there are only a few so far. */
@@ -138,6 +138,11 @@ function isRound(timeMs: number, stepMs: number): boolean {
   return timeMs % greatestCommonDivisor(stepMs, ROUND_MS) === 0;
 }
 
+/** Resampling may begin at any minute. The last one before a round time, such as 10:59, ends a period instead. */
+function beginsMinute(timeMs: number): boolean {
+  return timeMs % MINUTE_MS === 0 && (timeMs + MINUTE_MS) % ROUND_MS !== 0;
+}
+
 /** A step of days is an hour off where the clocks have changed in a zone that the stamps do not name. */
 function withoutClockChange(stepMs: number): number {
   const daysMs = Math.round(stepMs / DAY_MS) * DAY_MS;
@@ -150,7 +155,7 @@ function monthsAfter(wallMs: number, months: number): number {
   return Date.UTC(start.getUTCFullYear(), start.getUTCMonth() + Math.ceil(months)) + clockOf(wallMs);
 }
 
-function stepsOf(sorted: Float64Array): Float64Array {
+export function stepsOf(sorted: Float64Array): Float64Array {
   return sorted.subarray(1).map((value, at) => value - sorted[at]);
 }
 
