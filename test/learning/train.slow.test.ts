@@ -101,6 +101,7 @@ test("a model trades only after its training, in every command", async () => {
   expect(early.stderr).toMatch(
     /warning: The model up has learned from the data until .*, so the backtest begins there/,
   );
+  expect(early.stderr).not.toContain("the data begins later");
   const within = await place.run("backtest", "mine.ts", ...DATA, "--to", "2024-01-20");
   expect(within).toMatchObject({ code: 2, stderr: expect.stringContaining("has no bars after that") as string });
 });

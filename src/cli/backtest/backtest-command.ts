@@ -283,7 +283,8 @@ function symbolWarnings({ data, reading: { symbol } }: BacktestSources): string[
 }
 
 /** A period that reaches beyond the data by more than a long weekend. */
-export function periodWarnings({ bars, others }: BacktestInputs, { reading }: BacktestSources): string[] {
+export function periodWarnings(inputs: BacktestInputs, { reading }: BacktestSources): string[] {
+  const { bars, others, trainedUntilMs } = inputs;
   const { fromMs = Infinity, toMs = -Infinity } = reading;
   const traded = [bars, ...others].filter(({ role }) => role === undefined);
   const [firstMs, lastMs] = [
@@ -291,8 +292,9 @@ export function periodWarnings({ bars, others }: BacktestInputs, { reading }: Ba
     Math.max(...traded.map((each) => each.lastMs)),
   ];
   const slackMs = bars.intervalMs + 4 * DAY_MS;
+  const beginsLater = trainedUntilMs === undefined && firstMs - fromMs > slackMs;
   return [
-    ...(firstMs - fromMs > slackMs ? [`--from: the data begins later, at ${timeText(firstMs)}`] : []),
+    ...(beginsLater ? [`--from: the data begins later, at ${timeText(firstMs)}`] : []),
     ...(toMs - lastMs > slackMs ? [`--to: the data ends earlier, at ${timeText(lastMs)}`] : []),
   ];
 }
