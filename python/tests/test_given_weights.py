@@ -80,6 +80,28 @@ def days_of(weights: Any, data: Any, **options: Any) -> list[str]:
     return [f"{time:%m-%d %H:%M}" for time in backtest(weights, data, **QUICK, **options).fills["time"]]
 
 
+@pytest.mark.parametrize("freq", ["W", "W-WED", "W-FRI"])
+def test_weeks_from_resample_meet_no_weight_of_their_own_days(freq: str) -> None:
+    days = walk(70, freq="D")
+    weeks = days.resample(freq).agg({"open": "first", "high": "max", "low": "min", "close": "last", "volume": "sum"})
+    last_day = weeks.index[3]
+    daily = pd.Series(0.0, days.index).mask(days.index > last_day, 0.5)
+    weekly = pd.Series(0.0, weeks.index).mask(weeks.index > last_day, 0.5)
+    for weights in (daily, weekly):
+        fill = backtest(weights, {"BTCUSDT": weeks}, **QUICK).fills.iloc[0]
+        assert (fill["time"], fill["price"]) == (last_day + pd.Timedelta(days=8), weeks["open"].iloc[5])
+
+
+def test_weeks_that_do_not_say_where_they_end_are_refused_beside_daily_weights() -> None:
+    weeks = walk(12).set_axis(pd.DatetimeIndex(list(pd.date_range("2024-01-07", periods=12, freq="W"))))
+    with pytest.raises(EngineError, match=r'may begin or end on their Sundays.*stamps="close"'):
+        backtest(pd.Series(0.5, pd.date_range("2024-01-07", periods=30)), weeks)
+
+
+def test_symbols_in_a_level_without_a_name_stay_apart_after_reset_index() -> None:
+    assert trades_of(HALF.to_frame("B"), pd.concat(PAIR).reset_index()) == [(3, "B", 50), (6, "B", -50)]
+
+
 def test_a_weight_waits_for_the_first_opening_after_it_is_known() -> None:
     assert trades_of(HALF.shift(freq="30min")) == TRADES
     assert trades_of(HALF.rename_axis("known_at")) == [(2, "DATA", 50), (5, "DATA", -50)]

@@ -175,6 +175,13 @@ test("keeps both candles of the hour that occurs twice", async () => {
   expect(rowsOf(bars).map(([ms]) => new Date(ms).getUTCHours())).toEqual([4, 5, 6, 7]);
 });
 
+test("two instruments in one file are refused, until the column that tells them apart is named", async () => {
+  const rows = range(20).flatMap((hour) => [`${T + hour * HOUR_MS},2,2,2,2,5,A`, `${T + hour * HOUR_MS},3,3,3,3,5,B`]);
+  const file = fileOf(`${HEADER},which\n${rows.join("\n")}\n`);
+  await expect(openBars(file)).rejects.toThrow(/most times have several candles.*--columns symbol=NAME/);
+  expect(await openBars(file, { columns: { symbol: "which" }, symbol: "B" })).toMatchObject({ count: 20, defects: [] });
+});
+
 test("resamples to local days, weeks from Monday and calendar months", async () => {
   const bars = await openBars(fileOf(hoursCsv(range(60 * 24))));
   const days = rowsOf(resample(bars, { interval: "1d", timeZone: "America/New_York" }));

@@ -24,6 +24,7 @@ _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
 AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
 _FULL_NAME = re.compile(r".+@[A-Za-z][\w-]*")
 _SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
+_LEVEL_ROLES = {"string": "symbol", "datetime64": "time", "period": "time", "date": "time"}
 _PERIOD_END = "period_end"
 """Under this name, the engine does not take times for the starts of further periods."""
 _OWN_ROWS_MAX = 5_000_000
@@ -35,6 +36,8 @@ _files: dict[tuple[Path, str, bytes | None], Path] = {}
 def with_files(options: Mapping[str, Any], folder: Path) -> dict[str, Any]:
     """Return the options with a stored file in place of each frame."""
     stored = dict(options)
+    if options.get("stamps") is None and _are_resampled_weeks(options.get("data")):
+        stored["stamps"] = "close"
     for name, value in options.items():
         if name == "instruments" and (isinstance(value, Mapping) or _is_table(value)):
             stored[name] = str(store(folder, "instruments.yaml", _instruments(value)))
@@ -56,6 +59,15 @@ def tables_in(value: object) -> Iterator[Table]:
     elif isinstance(value, Mapping | list | tuple):
         for part in value.values() if isinstance(value, Mapping) else value:
             yield from tables_in(part)
+
+
+def _are_resampled_weeks(data: object) -> bool:
+    """`resample("W")` names a week after its last day, which no file would show. A Monday is usually a first day."""
+    if isinstance(data, Mapping | list | tuple):
+        parts = data.values() if isinstance(data, Mapping) else data
+        return len(parts) > 0 and all(map(_are_resampled_weeks, parts))
+    index = getattr(data, "index", None)
+    return isinstance(index, pd.DatetimeIndex) and re.fullmatch("W-(?!MON).*", index.freqstr or "") is not None
 
 
 def _is_table(value: object) -> bool:
@@ -131,6 +143,7 @@ def _frame(option: str, table: Any, place: str) -> pd.DataFrame:
     frame: pd.DataFrame = _stacked(table, place) if isinstance(table.columns, pd.MultiIndex) else table
     if isinstance(frame.index, pd.MultiIndex):
         frame = _with_levels_as_columns(frame)
+    frame = _with_levels_named(frame)
     if option == "extra_data":
         return _with_period_ends(frame)
     if option != "funding":
@@ -181,11 +194,18 @@ def _without_blank_rows(frame: pd.DataFrame) -> pd.DataFrame:
 
 def _with_levels_as_columns(frame: pd.DataFrame) -> pd.DataFrame:
     """`stack` and `concat` leave levels unnamed. One of text holds the symbols, and one of times the times."""
-    roles = {"string": "symbol", "datetime64": "time", "period": "time", "date": "time"}
     levels = [frame.index.get_level_values(at) for at in range(frame.index.nlevels)]
-    names = [level.name or roles.get(level.inferred_type) for level in levels]
+    names = [level.name or _LEVEL_ROLES.get(level.inferred_type) for level in levels]
     kept = [name for name in names if name is not None and name not in frame.columns]
     return frame.rename_axis(names).reset_index(kept).reset_index(drop=True)
+
+
+def _with_levels_named(frame: pd.DataFrame) -> pd.DataFrame:
+    """`reset_index` makes columns such as `level_0` of the levels that have no name."""
+    taken = {"symbol" if (low := str(name).lower()) in _SYMBOL_NAMES else low for name in frame.columns}
+    levels = [name for name in ("level_0", "level_1") if name in frame.columns]
+    roles = {name: _LEVEL_ROLES.get(pd.api.types.infer_dtype(frame[name])) for name in levels}
+    return frame.rename(columns={name: role for name, role in roles.items() if role and role not in taken})
 
 
 def _with_period_ends(frame: pd.DataFrame) -> pd.DataFrame:

@@ -1,6 +1,6 @@
 // Finished weights count as own data does. Each goes to the first row of a table that is traded once the weight is known.
 import { rowTimesOf } from "../../agents/strategy/tables/row-times.ts";
-import { DAY_MS, HOUR_MS, isWholeDays } from "../../core/bar-interval.ts";
+import { DAY_MS, HOUR_MS, isWholeDays, WEEK_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { firstFrom } from "../../core/first-from.ts";
 import { namesText } from "../../core/names-text.ts";
@@ -9,6 +9,7 @@ import { KnownTimes } from "../../data/own/known-times.ts";
 import { readStamps, type Stamps } from "../../data/own/stamps.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import { sharedSessions } from "../../data/time/market-calendar.ts";
+import { checkWeeksMeet } from "../../data/time/period-labels.ts";
 import { calendarOf, latestZone } from "../../data/time/time-zones.ts";
 import { barMsOf } from "../engine/stage.ts";
 import { wholePrices } from "../host/whole-candles.ts";
@@ -54,13 +55,16 @@ export function placeWeights(given: WeightTimes, candles: Candles): PlacedWeight
   const markets = series.map((bars, at) => termsOf(bars, settings, sessions[at]));
   const zones = zonesOf(series);
   const { times, knownAt } = stampsOf(given, reading.timeZone === undefined ? zones : [reading.timeZone]);
+  checkWeeksMeet(series, [{ place: "the weights", timeMs: times.startMs }]);
   const openingsMs = openingsOf(series);
   const table = { times, knownAt, markets: [], delayMs: 0 };
   let known = new KnownTimes({ ...table, marks: given.areEnds ? "moment" : undefined });
   const ones = new Float64Array(given.times.length);
   const longestMs = known.ofColumn(ones).reduce((most, ms, row) => Math.max(most, ms - times.startMs[row]), 0);
-  // Such times name candles, and begin no longer period.
-  const marksCloses = reading.stamps === "close" && longestMs <= withClockChange(series[0].intervalMs);
+  // Such times name candles, and begin no longer period. Beside weeks or months, a date still ends with its day.
+  const { intervalMs } = series[0];
+  const fitsCandles = intervalMs < WEEK_MS || longestMs > withClockChange(DAY_MS);
+  const marksCloses = reading.stamps === "close" && fitsCandles && longestMs <= withClockChange(intervalMs);
   const endsDays = longestMs <= withClockChange(DAY_MS) && areLastOfDays(times, openingsMs, markets[0]);
   if (marksCloses || endsDays) known = new KnownTimes({ ...table, marks: "moment" });
 
