@@ -25,6 +25,29 @@ describe("a stop entry that waits at the desk", () => {
     expect([rig.holds, rig.heard, rig.givenUp]).toEqual([0, ["1 accepted", "1 canceled"], []]);
   });
 
+  describe.each([
+    { side: "buy", triggerPrice: 3030, near: 3100, far: 3600, qty: 1 },
+    { side: "sell", triggerPrice: 2970, near: 2900, far: 2400, qty: -1 },
+  ] as const)("to $side", ({ side, triggerPrice, near, far, qty }) => {
+    const ways = {
+      "a jump": (rig: OrderRig, price: number) => rig.price(price),
+      "a crash": (rig: OrderRig, price: number) => rig.restart(() => rig.move(100 * price)),
+      "Ctrl-C": (rig: OrderRig, price: number) =>
+        rig
+          .kill("halt", "shutdown")
+          .run(2)
+          .restart(() => rig.move(100 * price))
+          .kill("release"),
+    };
+    test.each(Object.entries(ways))("after %s, it trades near its trigger or is given up", (_, reach) => {
+      const placed = () => new OrderRig("contract").call((agent, eth) => agent[side](eth, { qty: 1, triggerPrice }));
+      const filled = reach(placed(), near).run(5);
+      expect([filled.holds, filled.givenUp]).toEqual([qty, []]);
+      const missed = reach(placed(), far).run(5);
+      expect([missed.holds, missed.givenUp]).toEqual([0, [expect.stringContaining("too far past its trigger")]]);
+    });
+  });
+
   test("outlasts a halt that passes", () => {
     expect(new OrderRig("contract").call(breakout).kill("halt", "bus").run(5).kill("release").price(3020).holds).toBe(
       1,

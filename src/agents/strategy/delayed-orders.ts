@@ -14,7 +14,14 @@ import {
 } from "./delays.ts";
 import { stopBeyond } from "./exit-checks.ts";
 import { OWED_MS_MIN } from "./goals.ts";
-import { type DeskScene, awaitsEntry, closableLots, facesMarketOrder, waitsForTaker } from "./order-scene.ts";
+import {
+  type DeskScene,
+  awaitsEntry,
+  closableLots,
+  facesMarketOrder,
+  lacksPrices,
+  waitsForTaker,
+} from "./order-scene.ts";
 import { ticksOf } from "./plain-numbers.ts";
 import { directionOf, isPaused, isResting, wantedLots, wantedTicks } from "./position-orders.ts";
 import { unixMsOf } from "./strategy-port.ts";
@@ -160,7 +167,7 @@ function passes(scene: DeskScene, own: OwnOrder, reason: string): boolean {
   if (reason === "outsideWindow" || reason === "marketClosed") return store.isSuspended(market);
   if (!FOR_WHAT_IS_HELD.has(reason)) return false;
   if (reason === "reducingOnly" && order.reduceOnly !== true) return true;
-  if ((reason === "freeBalance" || reason === "budget") && !store.canValue(market)) return true;
+  if (lacksPrices(scene, own, reason)) return true;
   const isStopInTheWay = store.isStopping(market, order.side === "buy" ? "sell" : "buy");
   if (reason === "selfCross" && (isStopInTheWay || facesMarketOrder(scene, own))) return true;
   if (isSpotSale(scene, own) && awaitsEntry(scene, own)) return true;

@@ -26,6 +26,7 @@ export function requestToSend(agent: HostedAgent, own: OwnOrder, sending: Sendin
   request.attempt = store === undefined || goal === undefined ? undefined : attempt;
   request.expiresNs = expiresMs === undefined ? undefined : (expiresMs - originMs) * NS_PER_MILLISECOND;
   if (attempt.boundTicks !== undefined) request.boundTicks = attempt.boundTicks;
+  if (store !== undefined && request.legs !== undefined) request.decidedTicks = own.decidedTicks ?? 0;
   const isRepeatedSale = goal !== undefined && order.reduceOnly === true && !isOnce(own);
   if (isRepeatedSale && hedges.closesInSteps && hedges.rules().some(({ lead }) => lead === own.market))
     request.mayGoInSteps = true;
