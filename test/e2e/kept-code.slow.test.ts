@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
@@ -53,4 +54,30 @@ test("a desk restarts on the confirmed code, until a person adopts an edit", asy
   await expect.poll(told).toMatch(/LIVE dip: the code has changed since the last start.*: version\.mjs/);
   expect(await stop(second)).toContain("the code has changed since the last start");
   expect((await place.run("parity", "desk/results")).stdout).toContain("Epoch 3 began with other code");
+});
+
+test("an edit that is refused for leaving a position behind does not become the kept code", async () => {
+  const place = new Workplace({ within: places });
+  const buyer = `export const bars = { interval: "1s" };
+export default ({ markets: [market] }) => ({
+  onBars: (agent) => void (agent.holding(market).qty === 0 && agent.buy(market, { value: 50 })),
+});`;
+  for (const name of ["old", "new"]) place.write(`${name}.mjs`, buyer);
+  const start = (member: string, ...flags: string[]): Started => {
+    place.write("book.yaml", `members: { ${member}: { file: ${member}.mjs } }`);
+    const line = "live book.yaml --exchange local --cash 500 --confirm=book --no-dashboard --desk desk";
+    const started = place.start(...line.split(" "), ...flags);
+    onTestFinished(() => void started.child.kill("SIGTERM"));
+    return started;
+  };
+  const first = start("old");
+  await first.waitForLog("ENTRY old");
+  first.child.kill("SIGTERM");
+  await first.ended;
+  const kept = readFileSync(place.file("desk/kept-code.json"), "utf8");
+
+  const { code, stderr } = await start("new").ended;
+  expect([code, stderr]).toEqual([2, expect.stringContaining("removed agents still have positions")]);
+  expect(stderr).not.toContain("the new code trades");
+  expect(readFileSync(place.file("desk/kept-code.json"), "utf8")).toBe(kept);
 });

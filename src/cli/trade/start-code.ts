@@ -7,10 +7,13 @@ import { type CodePlace, DeskCode } from "../../live/code/desk-code.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { commandLine } from "../shell/shell-word.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import { viewOf } from "../../runs/code/kept-code.ts";
 import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";
+
+const LOOK_MS = 100;
 
 export function codePlaceOf(folder: DeskFolder, { paper }: Pick<LiveCommandOptions, "paper">): CodePlace {
   return { folder, account: paper === true ? "paper" : "live" };
@@ -61,14 +64,23 @@ interface Leader {
   readonly label: string;
   readonly chats: readonly ChatService[];
   readonly log: (text: string) => void;
+  /** Whether the start may still be refused, as it is if a removed agent turns out to hold something. */
+  readonly mayBeRefused: () => boolean;
+  /** Ends with the desk. */
+  readonly signal: AbortSignal;
 }
 
 /** Keeps the code of a desk that has won the lead, and tells of any change. It never ends the desk. */
 export async function confirmCode(
   code: DeskCode,
   place: CodePlace,
-  { desk, label, chats, log }: Leader,
+  { desk, label, chats, log, mayBeRefused, signal }: Leader,
 ): Promise<void> {
+  // Code with which the desk cannot start must not replace the copy that a service starts with.
+  while (mayBeRefused()) {
+    if (signal.aborted) return;
+    await sleep(LOOK_MS);
+  }
   const news: string[] = [];
   try {
     const changed = code.confirm(place, desk);
