@@ -1,3 +1,5 @@
+import { globSync, readFileSync, statSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { Workplace } from "../e2e/command-line.ts";
 
@@ -40,6 +42,40 @@ class Frail(Strategy):
   expect(stdout).toMatch(/Reported by agents\n.*: starts +2\n/);
   expect(stderr).toContain("sees None shown");
   expect(stderr).toContain("agentFailed");
+});
+
+test("a key in a strategy's error reaches neither the alert nor the run, in either language", async () => {
+  // A tape stores digits apart from their text, so these keys have none.
+  vi.stubEnv("NEWS_API_KEY", "scriptsecret").stubEnv("FEED", "https://feed.example/?token=pythonsecret");
+  vi.stubEnv("TRADESWARM_PYTHON_ENV", "FEED");
+  place.write(
+    "news.mjs",
+    `import { env } from "node:process";
+export const bars = { interval: "1s" };
+const address = "https://news.example/?apikey=" + ["address", "secret"].join("");
+export default () => ({ onBar() { throw new Error("refused: " + env.NEWS_API_KEY + " at " + address); } });`,
+  );
+  place.write(
+    "feed.py",
+    `import os
+from tradeswarm import Bars, Strategy
+
+class Feed(Strategy):
+    bars = Bars(interval="1s")
+
+    def on_bar(self, bar):
+        raise RuntimeError("no answer from " + os.environ["FEED"])
+`,
+  );
+  const paper = place.start(..."paper news.mjs feed.py --exchange local --runs failed".split(" "));
+  await paper.waitForLog("refused: [secret]");
+  await paper.waitForLog("token=[secret]");
+  paper.child.kill("SIGINT");
+  await paper.ended;
+  const files = globSync(`${place.file("failed")}/swarm/**/*`).filter((path) => statSync(path).isFile());
+  const texts = files.map((path) => String(path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path)));
+  expect(files.filter((_, at) => texts[at].includes("token=[secret]")).join()).toMatch(/session-1.*summary/);
+  expect(files.filter((_, at) => /(script|address|python)secret/.test(texts[at]))).toEqual([]);
 });
 
 test("a strategy that keeps too much memory fails, and is told why", async () => {

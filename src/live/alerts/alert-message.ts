@@ -1,5 +1,6 @@
 import { ALERT_KINDS } from "../../desk/monitor/alert-kinds.ts";
 import type { Notification } from "../../desk/monitor/escalation.ts";
+import { withoutKnownSecrets } from "../../store/keys/find-secrets.ts";
 
 /** An alert as a webhook or a command gets it. */
 export interface AlertMessage {
@@ -35,7 +36,7 @@ export function alertMessage(desk: string, { atNs, state, alert }: Notification,
     alert: name,
     severity,
     subject,
-    detail,
+    detail: withoutKnownSecrets(detail),
     count,
     sinceSeconds: sinceNs / 1e9,
     atSeconds: atNs / 1e9,

@@ -33,6 +33,7 @@ import { DeskMeter } from "../../runs/performance/sources/desk-meter.ts";
 import { savedMaker, saveMaker } from "../../runs/performance/sources/saved-maker.ts";
 import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
 import type { FundingShare } from "../../desk/model/funding.ts";
+import { withoutKnownSecrets } from "../../store/keys/find-secrets.ts";
 
 /** The present quote says nothing about the spread and slippage of a fill that is older than this. */
 const LATE_NS = 5 * NS_PER_SECOND;
@@ -323,7 +324,7 @@ export class DeskResults implements DeskObserver {
       this.#charts.flush();
       if (maker !== undefined) saveMaker(this.#options.folder, maker);
       if (summary === undefined) return;
-      writeAtomically(this.#summaryPath, `${JSON.stringify(summary, undefined, 2)}\n`);
+      writeAtomically(this.#summaryPath, withoutKnownSecrets(`${JSON.stringify(summary, undefined, 2)}\n`));
       this.#trouble = undefined;
     } catch (error) {
       this.#onTrouble(error as Error);

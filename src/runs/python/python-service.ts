@@ -4,6 +4,7 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ANSWER_MS_MAX } from "../../kernel/outside.ts";
 import type { RecallingService, Service } from "../../kernel/outside.ts";
 import { DESK_PYTHON_BYTES_MAX, LOAD_MS_MAX, pythonCommand, PythonProcess, showPrinted } from "./python-process.ts";
+import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 
 const LOOK_MS = 50;
 /** What a strategy prints goes into its desk's log, which must stay readable. */
@@ -104,7 +105,9 @@ class TimedProcess {
     });
     clearInterval(timer);
     count();
-    return JSON.parse(line);
+    const reply = JSON.parse(line) as { readonly failure?: string };
+    // An error may repeat a request with its key, and the reply is recorded.
+    return reply.failure === undefined ? reply : withoutSecretFields(reply);
   }
 
   close(): void {

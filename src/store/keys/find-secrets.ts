@@ -1,35 +1,14 @@
 // Recognises secrets in code, settings and commands, so that none gets into a run's folder. Runs are sent and uploaded.
 import { isAbsolute } from "node:path";
+import { LEFT_OUT, NAME, RANDOM, SETTINGS, SHAPES, VAGUE_NAME, withoutSecretShapes } from "./secret-shapes.ts";
 
-/** What is stored in the place of a secret. */
-const LEFT_OUT = "[secret]";
-
-/** How the name of a field, a variable or a parameter ends if it holds a key. `ciphertext` is that of an Ethereum key store. */
-const NAME = String.raw`(?:ciphertext|secret(?:[_-]?(?:access[_-]?)?key)?|(?:api|private)[_-]?key|(?:api|access|auth|bot)[_-]?token|passw(?:or)?d|passphrase|mnemonic)`;
-/** These names are also those of harmless things, such as a coin, so the value must look random too. */
-const VAGUE_NAME = "(?:key|token)";
-const RANDOM = String.raw`(?!0x[\da-f]{40}\b)(?=[\w+/=.:-]*\d)(?=[\w+/=.:-]*[a-z])[\w+/=.:-]{20,}`;
 /** What may stand between a name and its literal: a type, and then `=`, `:`, or the `??` or comma before a default. */
 const IS = String.raw`["'\]]{0,2}\)?\s*(?::\s*\w+\s*=|[:=]|\?\?|\|\||or\b)\s*[br]?`;
 const QUOTE = "[\"'`]";
 /** Neither a template nor the name of an environment variable is a secret. */
 const LITERAL = String.raw`(?!\$\{|\{|[A-Z][A-Z\d]*_[A-Z_]+["'\x60])[^"'\x60\n]+`;
 
-/** The first group of each is the secret. These hold in any text. */
-const SHAPES: readonly RegExp[] = [
-  /\b[a-z][a-z\d+]{1,11}:\/\/((?![$]?\{)[^\s/@"'`]*[^\s/@"'`}])@/gi,
-  /[?&][\w-]{0,40}(?:key|token|secret|passw(?:or)?d|sig|signature|auth|credential)=(?![$]?\{)([^\s&#"'`]+)/gi,
-  /(?:hooks\.slack\.com\/services|discord(?:app)?\.com\/api\/webhooks)\/([\w/-]{8,})/g,
-  /(?<!\d)(\d{8,12}:[\w-]{35})(?![\w-])/g,
-  /(?<![\w-])((?:sk|xox[abp])-(?=[\w-]*\d)[\w-]{20,}|AKIA[A-Z\d]{16}|ghp_\w{30,})/g,
-  /\bBearer ([\w+/=.-]{12,})/g,
-  /-----BEGIN [A-Z ]*PRIVATE KEY-----([^-]+)/g,
-];
-/** A setting as a command has it, such as `--set apiKey=…`. */
-const SETTINGS: readonly RegExp[] = [
-  new RegExp(String.raw`${NAME}=(?!\d+(?:\s|$))([^\s"']+)`, "gi"),
-  new RegExp(`${VAGUE_NAME}=(${RANDOM})`, "gi"),
-];
+/** The first group of each is the secret. */
 const IN_CODE: readonly RegExp[] = [
   new RegExp(`${NAME}${IS}${QUOTE}(${LITERAL})`, "gi"),
   new RegExp(`${VAGUE_NAME}${IS}${QUOTE}(${RANDOM})${QUOTE}`, "gi"),
@@ -58,7 +37,7 @@ export function withoutSecretFields<Value>(given: Value): Value {
     if (typeof value === "string") {
       if (value !== "" && SECRET_FIELD.test(name)) return LEFT_OUT;
       const isVague = /(?:key|token)$/i.test(name) && new RegExp(`^${RANDOM}$`, "i").test(value);
-      return isVague ? LEFT_OUT : without(withoutMatches(value), known);
+      return isVague ? LEFT_OUT : without(withoutSecretShapes(value), known);
     }
     if (Array.isArray(value)) return value.map((item) => cleaned(item, name));
     if (!(value instanceof Object) || Object.getPrototypeOf(value) !== Object.prototype) return value;
@@ -86,16 +65,6 @@ function knownSecrets(): string[] {
 
 function secretsIn(text: string, patterns: readonly RegExp[] = [...SHAPES, ...SETTINGS]): string[] {
   return patterns.flatMap((pattern) => Array.from(text.matchAll(pattern), ([, secret]) => secret));
-}
-
-function withoutMatches(text: string): string {
-  let rest = text;
-  for (const pattern of [...SHAPES, ...SETTINGS])
-    rest = rest.replaceAll(pattern, (match, secret: string) => {
-      const at = match.lastIndexOf(secret);
-      return match.slice(0, at) + LEFT_OUT + match.slice(at + secret.length);
-    });
-  return rest;
 }
 
 function without(text: string, secrets: readonly string[]): string {
