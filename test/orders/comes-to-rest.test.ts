@@ -44,7 +44,10 @@ describe("a stop entry that waits at the desk", () => {
       const filled = reach(placed(), near).run(5);
       expect([filled.holds, filled.givenUp]).toEqual([qty, []]);
       const missed = reach(placed(), far).run(5);
-      expect([missed.holds, missed.givenUp]).toEqual([0, [expect.stringContaining("too far past its trigger")]]);
+      expect([missed.holds, missed.givenUp]).toEqual([
+        0,
+        [expect.stringContaining("no more to offer near its trigger")],
+      ]);
     });
   });
 

@@ -45,5 +45,10 @@ export function asItRests({ plan, restsAtTicks = plan.limitTicks }: OrderRecord)
 /** Why an order has ended. One at the market leaves with a worst price, so the venue takes it for another kind of order. */
 export function reasonOfEnd({ plan, reason }: OrderRecord, filledLots: Lots): string {
   if (plan.limitTicks !== undefined || reason !== "iocRemainder") return reason;
+  return shortfallReason(filledLots);
+}
+
+/** Why an order at the market has ended, if the book had too little within its bound. */
+export function shortfallReason(filledLots: Lots): string {
   return filledLots === 0 ? "noLiquidity" : "marketRemainder";
 }
