@@ -22,7 +22,8 @@ export type SafetyAct =
   | { kill: KillGrade }
   | { release: KillGrade }
   | { waitMs: number }
-  | { desk: "crash" };
+  /** `jumpAway` is the share by which the price moves while the desk is down. */
+  | { desk: "crash"; jumpAway?: number };
 
 export interface SafetyCase {
   /** Whether the exchange takes stop orders. */
@@ -54,6 +55,7 @@ function actsOf(dice: Dice): SafetyAct[] {
   const story = dice.pick<SafetyAct[]>([
     [{ thin: side, hole }, enter, { jump: sign * 0.015 }, { waitMs: 7_000 }],
     [enter, { jump: sign * dice.pick([0.03, 0.09]) }, { waitMs: 7_000 }],
+    [{ ...enter, how: dice.pick(["stop", enter.how]) }, { desk: "crash", jumpAway: sign * 0.09 }, { waitMs: 7_000 }],
     [plain, settle, { thin: otherSide, hole }, { close: member }, { waitMs: 4_000 }],
     [plain, settle, { thin: otherSide, hole }, { close: member }, settle, { kill: grade }, settle, { release: grade }],
     [{ ...plain, stop: 0.03 }, settle, { kill: grade }, settle, { slide: -sign * 0.06 }],

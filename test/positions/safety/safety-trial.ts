@@ -69,7 +69,7 @@ class SafetyTrial {
     else if ("slide" in act) this.#slide(act.slide);
     else if ("byHand" in act) this.#tradeByHand(act.byHand);
     else if ("waitMs" in act) stage.run(act.waitMs / 1_000);
-    else if ("desk" in act) this.#restart();
+    else if ("desk" in act) this.#restart(act.jumpAway ?? 0);
     else if ("kill" in act) {
       this.#judge.onKill(act.kill);
       stage.kill(act.kill).run(0.1);
@@ -136,9 +136,9 @@ class SafetyTrial {
   }
 
   /** A desk that starts cannot tell a hole from a wide spread, so the book is whole again by then. */
-  #restart(): void {
+  #restart(jumpShare: number): void {
     const stage = this.#stage.run(0.1).crash();
-    this.#setPrice(stage.priceTicks);
+    this.#setPrice(stage.priceTicks * (1 + jumpShare));
     stage.start().run(1);
   }
 
