@@ -65,6 +65,12 @@ test.each<[string, string, string, OwnFileOptions?]>([
   ["periods of 36h", "2024-03-04T00:00 2024-03-05T12:00 2024-03-07T00:00 2024-03-08T12:00", "2024-03-10 00:00"],
   ["months in a zone", "2024-09-01 2024-10-01 2024-11-01", "2024-12-01 05:00", NEW_YORK],
   ["a day of 25 hours", "2024-03-01T00:00-05:00 2024-11-03T00:00-04:00", "2024-11-04 05:00"],
+  [
+    "periods of 4h, of which the last has five",
+    "2024-11-02T12:00 2024-11-02T16:00 2024-11-02T20:00 2024-11-03T00:00",
+    "2024-11-03 09:00",
+    NEW_YORK,
+  ],
   ["months in a rare zone", "2024-05-01T00:00+09:30 2024-06-01T00:00+09:30", "2024-06-30 14:30"],
   ["months that have lost their zone", "2023-12-31T15:00Z 2024-01-31T15:00Z 2024-02-29T15:00Z", "2024-03-31 15:00"],
   ["dates beside markets", "2024-03-04", "2024-03-05 05:00", { marketZones: ["Asia/Tokyo", "America/New_York"] }],

@@ -48,8 +48,11 @@ export function periodEnds({ startMs, wallMs, timeZone }: Labels, grid: Grid): F
   const mayShift = "months" in grid || grid.stepMs > HOUR_MS;
   return startMs.map((ms, at) => {
     const endWallMs = "months" in grid ? monthsAfter(wallMs[at], grid.months) : wallMs[at] + grid.stepMs;
-    const isInZone = isLocal && ms + calendar.offsetMs(ms) === wallMs[at];
-    const endMs = isInZone ? calendar.instantOf(endWallMs, Infinity) : ms + endWallMs - wallMs[at];
+    const elapsedMs = ms + endWallMs - wallMs[at];
+    const isInZone = mayShift && ms + calendar.offsetMs(ms) === wallMs[at];
+    const localMs = isInZone ? calendar.instantOf(endWallMs, Infinity) : elapsedMs;
+    // Periods of a few hours may follow the local clock or not, and the later end shows nothing early.
+    const endMs = isLocal ? localMs : Math.max(localMs, elapsedMs);
     const nextMs = startMs[at + 1];
     // A change of the clocks, or a lunch break, makes a period longer or shorter.
     const endsAtNext = nextMs < endMs ? nextMs % ROUND_MS === 0 : nextMs === endMs + HOUR_MS;
