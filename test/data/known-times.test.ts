@@ -123,6 +123,16 @@ test.each([
   expect(known.slice(0, -1)).toEqual(times.slice(1).map((time) => timeText(Date.parse(time))));
 });
 
+test("a few periods of 4h keep their grid where the clocks of a lost zone have changed", async () => {
+  let hours = 0;
+  const steps = [8, 8, 8, 4, 4, 20, 8, 8, 4, 4, 4, 8, 7, 8, 8, 4, 8, 4, 32];
+  const times = steps.map((step) => new Date(Date.UTC(2023, 2, 8, 5 + (hours += step))).toISOString());
+  expect([times[0], (await knownOf(csvOf(times.join(" "))))[0]]).toEqual([
+    "2023-03-08T13:00:00.000Z",
+    "2023-03-08 17:00",
+  ]);
+});
+
 test("rows that are missing by chance make no longer periods", async () => {
   const random = RandomStream.named(1, "missing", "rows");
   for (const keptShare of [0.1, 0.5, 0.7, 0.9]) {

@@ -12,6 +12,8 @@ const ROUND_MS = 5 * MINUTE_MS;
 const REPEATS_MIN = 3;
 /** Events follow each other at the next step of a grid more rarely than this. */
 const NEIGHBOURS_SHARE = 0.1;
+/** If more steps than this miss a grid of several hours, it is not the clocks that have changed. */
+const CLOCK_CHANGES_SHARE = 1 / 15;
 const MONDAY = 0;
 /** The day on which pandas begins the second half of a month. */
 const MID_MONTH = 15;
@@ -123,9 +125,7 @@ function sparseGridOf({ startMs, wallMs }: Labels): Grid | undefined {
     return shareOf(stepsMs, (ms) => ms <= DAY_MS + HOUR_MS) >= NEIGHBOURS_SHARE ? { stepMs: DAY_MS } : undefined;
   }
   // A few whole hours may fit a grid of several hours by chance.
-  const longestMs = Math.max(
-    ...[stepsMs, stepsOf(wallMs).map(Math.abs)].map((all) => all.reduce(greatestCommonDivisor, DAY_MS)),
-  );
+  const longestMs = Math.max(commonStepMs(stepsMs), commonStepMs(stepsOf(wallMs).map(Math.abs)));
   const isFilled =
     stepsMs.length > 1 && clockOf(wallMs[0]) % longestMs === 0 && stepsMs.every((ms) => ms === longestMs);
   const stepMs = stepsMs.length >= 10 || isFilled ? longestMs : stepsMs.reduce(greatestCommonDivisor, HOUR_MS);
@@ -135,6 +135,16 @@ function sparseGridOf({ startMs, wallMs }: Labels): Grid | undefined {
   const isFrequent = neighbours >= Math.min(1, Math.max(NEIGHBOURS_SHARE, REPEATS_MIN / stepsMs.length));
   if (stepMs < ROUND_MS) return isFrequent ? { stepMs } : undefined;
   return neighbours > 0 || clocks.size > 3 || stepMs > HOUR_MS ? { stepMs } : undefined;
+}
+
+/** The longest part of a day of which all steps are multiples. A few may be an hour off, if the stamps have lost their zone. */
+function commonStepMs(stepsMs: Float64Array): number {
+  const exactMs = stepsMs.reduce(greatestCommonDivisor, DAY_MS);
+  if (exactMs !== HOUR_MS) return exactMs;
+  const fits = (stepMs: number): boolean =>
+    shareOf(stepsMs, (ms) => ms % stepMs !== 0) <= CLOCK_CHANGES_SHARE &&
+    stepsMs.every((ms) => (ms + HOUR_MS) % stepMs <= 2 * HOUR_MS);
+  return [12, 8, 6, 4, 3, 2].map((hours) => hours * HOUR_MS).find(fits) ?? exactMs;
 }
 
 function isRound(timeMs: number, stepMs: number): boolean {
