@@ -13,14 +13,21 @@ const [WEDNESDAY, FRIDAY, SUNDAY] = [2, 4, 6];
 
 /** Each close is 100 more than the number of the day on which its candle is dated. */
 function weeks(weekday: number, symbol = "BTCUSDT", dateText = dateOf) {
-  const days = Array.from({ length: 8 }, (_, week) => 14 + 7 * week + weekday);
+  return candlesOn(
+    Array.from({ length: 8 }, (_, week) => 14 + 7 * week + weekday),
+    symbol,
+    dateText,
+  );
+}
+
+function candlesOn(days: number[], symbol = "BTCUSDT", dateText = dateOf) {
   const rows = days.map((day) => `${dateText(day)}${`,${100 + day}`.repeat(4)},1000\n`);
   return fileOf(`${HEADER}\n${rows.join("")}`, `${symbol}.csv`);
 }
 
 /** A column that holds the numbers of its own days. */
 function numbered(first = 0, step = 1) {
-  const days = Array.from({ length: 90 / step }, (_, at) => first + at * step);
+  const days = Array.from({ length: 400 / step }, (_, at) => first + at * step);
   return fileOf(`date,day\n${days.map((day) => `${dateOf(day)},${day}\n`).join("")}`, "days.csv");
 }
 
@@ -56,6 +63,14 @@ test("such weeks are refused beside those of another weekday", async () => {
   await expect(leadsOf({ data: [weeks(SUNDAY), weeks(0, "ETHUSDT")], extraData: numbered(SUNDAY, 7) })).rejects.toThrow(
     "among the times of ETHUSDT",
   );
+});
+
+test("fortnights go by the rule for weeks, and two months may begin in any month", async () => {
+  const fortnights = candlesOn([20, 34, 48, 62, 76]);
+  await expect(leadsOf({ data: fortnights })).rejects.toThrow("may begin or end on their Sundays");
+  expect(await leadsOf({ data: fortnights, stamps: "close" })).toEqual([0]);
+  // The last days of May, July, September and November.
+  expect(await leadsOf({ data: candlesOn([151, 212, 273, 334]) })).toEqual([0]);
 });
 
 test("Mondays and MetaTrader's Sundays begin their weeks", async () => {

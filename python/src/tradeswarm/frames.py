@@ -67,7 +67,7 @@ def _are_resampled_weeks(data: object) -> bool:
         parts = data.values() if isinstance(data, Mapping) else data
         return len(parts) > 0 and all(map(_are_resampled_weeks, parts))
     index = getattr(data, "index", None)
-    return isinstance(index, pd.DatetimeIndex) and re.fullmatch("W-(?!MON).*", index.freqstr or "") is not None
+    return isinstance(index, pd.DatetimeIndex) and re.fullmatch(r"\d?W-(?!MON).*", index.freqstr or "") is not None
 
 
 def _is_table(value: object) -> bool:

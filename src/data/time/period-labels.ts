@@ -8,6 +8,8 @@ import type { Reading } from "../formats/readings.ts";
 import { calendarOf, FRIDAY } from "./time-zones.ts";
 
 const MONDAY = 0;
+/** Longer steps are those of months. */
+const WEEKS_MAX = 4;
 const WEEKDAYS = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
 const UNSURE_WEEKS_NOTE =
   "Weeks were taken to begin on their dates. If they end then, as in pandas, give --stamps close.";
@@ -33,10 +35,11 @@ export function periodOpener(
   const mostly = (holds: (day: number) => boolean): boolean =>
     times.filter((ms) => holds(dayOf(ms))).length > 0.75 * times.length;
 
+  const isInWeeks = intervalMs % WEEK_MS === 0 && intervalMs <= WEEKS_MAX * WEEK_MS;
+  const weekday = isInWeeks ? WEEKDAYS.findIndex((_, each) => mostly((day) => daysSinceMonday(day) === each)) : -1;
   let firstDateOf: (dateMs: number) => number;
-  if (intervalMs === WEEK_MS) {
-    const weekday = WEEKDAYS.findIndex((_, each) => mostly((day) => daysSinceMonday(day) === each));
-    if (weekday <= MONDAY) return undefined;
+  if (weekday >= 0) {
+    if (weekday === MONDAY) return undefined;
     if (weekday !== FRIDAY && stamps !== "close") {
       const isKnownToBegin = stored.length > 0 || columns.origin === "metatrader";
       if (!isKnownToBegin) assumptions.add(UNSURE_WEEKS_NOTE);
@@ -44,14 +47,14 @@ export function periodOpener(
     }
     // A share's week has no trade before its Monday, but a coin's has.
     const beginsOnMonday = weekday >= FRIDAY && !isCoin(symbol);
-    firstDateOf = (dateMs) => startOfBar(dateMs, WEEK_MS) + (beginsOnMonday ? 0 : (weekday - 6) * DAY_MS);
+    const shiftMs = (beginsOnMonday ? 0 : (weekday - 6) * DAY_MS) - (intervalMs - WEEK_MS);
+    firstDateOf = (dateMs) => startOfBar(dateMs, WEEK_MS) + shiftMs;
   } else {
     const months = Math.round(intervalMs / (30.4 * DAY_MS));
     if (months === 0 || !mostly((day) => new Date(day * DAY_MS).getUTCDate() >= 26)) return undefined;
-    firstDateOf = (dateMs) => {
-      const date = new Date(dateMs);
-      return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() - (date.getUTCMonth() % months));
-    };
+    // A period of several months may begin in any month, and the last one may be dated before its end.
+    const firstMonth = monthNumberOf(dayOf(times[0]) * DAY_MS) + 1 - months;
+    firstDateOf = (dateMs) => Date.UTC(1970, monthNumberOf(dateMs) - ((monthNumberOf(dateMs) - firstMonth) % months));
   }
   const opener = (ms: number): number => calendar.instantOf(firstDateOf(dayOf(ms) * DAY_MS));
   if (new Set(times.map(opener)).size < times.length) return undefined;
@@ -79,4 +82,10 @@ export function checkWeeksMeet(
       `${symbol}: its weeks may begin or end on their ${WEEKDAYS[weekday]}s, so their order among the times of ${other.place} is unknown: give --stamps close if they end then, as in pandas, or else --stamps open`,
     );
   }
+}
+
+/** Counts from January 1970. */
+function monthNumberOf(dateMs: number): number {
+  const date = new Date(dateMs);
+  return 12 * (date.getUTCFullYear() - 1970) + date.getUTCMonth();
 }
