@@ -98,6 +98,12 @@ test("a drawdown out of sample that would stop a desk is a doubt, unless that li
   expect(await checksWith({ drawdownMax: "none" })).not.toContain("walk-forward limits");
 });
 
+test("a variant that a stated drawdown has stopped before it is chosen is refused, and not shown as flat", async () => {
+  const strategy = holder(() => ({ qty: 90, exits: { stopLoss: "8%" } }));
+  const stopped = sweep({ ...COMMON, strategy, vary: { side: ["sell"] }, limits: { drawdownMax: "5%" } });
+  await expect(stopped).rejects.toThrow(/stopped side=sell for good before it was chosen.*drawdownMax=none/);
+});
+
 test("a loss out of sample is critical, whatever the best variant made", async () => {
   const data = {
     ACME: days(Array.from({ length: 41 }, (_, day) => 100 + day / 4 + 5 * Math.abs(((day + 1) % 10) - 5))),

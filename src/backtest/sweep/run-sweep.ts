@@ -12,7 +12,7 @@ import { inParallel, type Lane, Lanes } from "./lanes.ts";
 import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
 import { type Crew, type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
-import { joinFolds, type Objective, type WalkForward } from "./walk-forward.ts";
+import { checkNoneStopped, joinFolds, type Objective, type WalkForward } from "./walk-forward.ts";
 import type { WalkedRecord } from "./walked-record.ts";
 import { chooseByWindow } from "./ranking.ts";
 import type { TableVerdict } from "../checks/table-checks.ts";
@@ -127,6 +127,7 @@ async function walkForwardOf(
     record: recordOf(variant),
     equityShare: equityShares[distinct.indexOf(variant)],
   }));
+  if (best !== undefined) checkNoneStopped(choices, plan.walkForward);
   const series = [history.bars, ...(history.others ?? [])].filter(({ role }) => role === undefined);
   return joinFolds(choices, plan.walkForward, costRateOf(records[0], plan.inputs.settings), series);
 }

@@ -7,7 +7,9 @@ import { sharpe } from "../../runs/performance/statistics/sharpe.ts";
 import { sortino } from "../../runs/performance/statistics/sortino.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
-import type { Value } from "./space.ts";
+import { parametersText, type Value } from "./space.ts";
+import { UserError } from "../../core/errors.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { BarCursor } from "../engine/bar-cursor.ts";
 import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
@@ -15,6 +17,9 @@ import { benchmarkPerformanceOf } from "../../runs/performance/benchmark-perform
 import { cashGrowthOn, tradingProfit } from "./equity-share.ts";
 import type { Scored } from "./ranking.ts";
 import type { WalkedRecord } from "./walked-record.ts";
+
+/** What rounding leaves of a closed position, in money. */
+const CRUMBS = 1e-6;
 
 /** What a sweep can maximise, computed from daily returns and their excess over cash. Only the order of the scores matters. */
 const OBJECTIVES = {
@@ -82,6 +87,23 @@ export function trainingScores(
     scores.push({ score: OBJECTIVES[objective](returns, excess), totalReturn: compound(returns) });
   }
   return scores;
+}
+
+/**
+ * Each variant runs once over all the data, so a limit on its drawdown also counts the days before it was chosen.
+ * @throws {UserError} if that has stopped a chosen variant for good before its test window
+ */
+export function checkNoneStopped(choices: readonly Choice[], { trainDays, testDays }: Windows): void {
+  for (const [index, { parameters, record }] of choices.entries()) {
+    const { daily, fills, limitsBroken = 0 } = record;
+    const start = trainDays + index * testDays;
+    const hasLaterFill = fills.some(({ timeMs }) => timeMs >= daily.timeMs[start]);
+    const isHolding = [...exposureOf(record, start, 1).values()].some((value) => Math.abs(value) > CRUMBS);
+    if (limitsBroken === 0 || hasLaterFill || isHolding) continue;
+    throw new UserError(
+      `--walk-forward: a loss limit has stopped ${parametersText(parameters)} for good before it was chosen for ${timeText(daily.timeMs[start])}, so those days would test nothing: leave drawdownMax out, or give --limit drawdownMax=none`,
+    );
+  }
 }
 
 /**

@@ -7,12 +7,13 @@ type Traded = "timeMs" | "agent" | "instrument" | "side" | "price" | "qty" | "sp
 
 export interface WalkedRecord extends Pick<TrackRecord, Named | "startingCash" | "cashRate" | "costs" | "daily"> {
   readonly fills: readonly Pick<TrackRecord["fills"][number], Traded>[];
+  readonly limitsBroken?: TrackRecord["limitsBroken"];
   /** Set for a swarm. */
   readonly members?: readonly { readonly name: string }[] | undefined;
 }
 
 export function packWalked(record: TrackRecord): Uint8Array {
-  const { name, mode, instrument, currency, calendar, startingCash, cashRate, costs, daily } = record;
+  const { name, mode, instrument, currency, calendar, startingCash, cashRate, costs, daily, limitsBroken } = record;
   const members = record.members?.map((member) => ({ name: member.name }));
   const fills = record.fills.map((fill) => {
     const { timeMs, agent, side, price, qty, splitFactor, pointValue } = fill;
@@ -28,6 +29,7 @@ export function packWalked(record: TrackRecord): Uint8Array {
     cashRate,
     costs,
     daily,
+    limitsBroken,
     members,
     fills,
   });
