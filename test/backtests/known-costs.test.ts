@@ -55,6 +55,34 @@ describe("an exchange's terms", () => {
     expect(await feesOn([folder, fileOf(FLAT_CANDLES, "ETHUSD.csv")])).toEqual([8, 1]);
   });
 
+  test("Freqtrade's folder tells its exchange by any path to it", async () => {
+    const folder = join(scratch(), "kraken");
+    mkdirSync(join(folder, "inner"), { recursive: true });
+    writeFileSync(join(folder, "BTC_USD-1h.csv"), FLAT_CANDLES);
+    expect((await hold({ data: `${folder}/inner/../BTC_USD-1h.csv` })).fills).toMatchObject([{ fee: 8 }]);
+  });
+
+  test("sweeps of the same candles at two exchanges share neither runs nor their measure of overfitting", async () => {
+    const rows = timesMs(120, 24 * HOUR_MS).map((ms, day) => `${ms}${`,${1_000 + ((day * day) % 50)}`.repeat(4)},1e6`);
+    const strategy = fileOf(
+      `export const bars = {};
+export default ({ market, parameters: { every } }) => ({
+  onBar: (agent, { openMs }) => agent.target({ [market.symbol]: (openMs / 86_400_000) % every === 0 ? 0.5 : 0 }),
+});`,
+      "now-and-then.mjs",
+    );
+    const sweepAt = async (exchange: string, runs: string) => {
+      const data = join(scratch(), exchange);
+      mkdirSync(data);
+      writeFileSync(join(data, "BTC_USD-1d.csv"), csv(HEADER, rows));
+      const { variants, overfitting } = await sweep({ strategy, data, vary: { every: [2, 3, 4, 5, 6] }, runs });
+      return { overfitting, returns: variants.map(({ performance }) => performance.totalReturn) };
+    };
+    const runs = scratch();
+    await sweepAt("kraken", runs);
+    expect(await sweepAt("binance", runs)).toEqual(await sweepAt("binance", scratch()));
+  });
+
   test("a misspelt exchange is refused, unless its fee is stated", async () => {
     const data = `krakken=${fileOf(FLAT_CANDLES, "BTCUSD.csv")}`;
     await expect(hold({ data })).rejects.toThrow("did you mean kraken?");
@@ -179,6 +207,13 @@ describe("funding rates at hand", () => {
   ])("%s beside %s pays %d", async (candles, rates, paid) => {
     const folder = folderOf({ [candles]: FLAT_CANDLES, [rates]: RATES });
     expect(fundingOf(await hold({ data: join(folder, candles) }))).toBe(paid);
+  });
+
+  test("raise no doubt if the perpetual is spelt as in Freqtrade", async () => {
+    const data = folderOf({ "BTC_USDT_USDT-1h-futures.csv": FLAT_CANDLES, "BTC_USDT_USDT-8h-funding_rate.csv": RATES });
+    const result = await hold({ data, symbol: "BTC/USDT:USDT" });
+    expect(fundingOf(result)).toBe(PAID);
+    expect(result.findings.filter(({ sentence }) => sentence.includes("seem to be"))).toEqual([]);
   });
 
   test("are paid if they are given with the candles, by the market that they are named after", async () => {

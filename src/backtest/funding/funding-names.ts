@@ -10,6 +10,8 @@ interface Contract {
 
 const QUOTES = "FDUSD|BUSD|USDT|USDC|USD|EUR";
 const PAIR = new RegExp(`^(.+?)(${QUOTES}|(?<=...)(?:BTC|ETH))M?$`);
+/** As ccxt and Freqtrade spell a market, which is no folder with a file. */
+const PAIR_WITH_SLASH = /^[A-Z\d]+\/[A-Z]+(?::[A-Z]+)?$/;
 /** Before the pair: the exchange, as TradingView and Coin Metrics write it, or Kraken's kind of contract. */
 const PREFIX = /^(?:[A-Z]+:(?=.{6})|(?:BINANCE|BYBIT|OKE?X|DERIBIT|BITMEX|BITGET|KRAKEN)-|P[FI]_)/;
 /** As in BINANCEFTS_PERP_BTC_USDT. */
@@ -46,9 +48,9 @@ export function mayBeTicker(name: string): boolean {
   return /^[A-Z\d]{2,10}$/.test(name) && !WORD_OF_FILES.test(name);
 }
 
-/** The market that a file's name clearly names, as in binance_ETHUSDT_funding.csv, ETH-USDT-SWAP.json or eth.csv. */
+/** The market that a symbol or a file's name clearly names, as in binance_ETHUSDT_funding.csv, ETH-USDT-SWAP.json or eth.csv. */
 export function marketInName(path: string): string | undefined {
-  const words = basename(path).split(/[^A-Za-z\d]+/);
+  const words = (PAIR_WITH_SLASH.test(path) ? path : basename(path)).split(/[^A-Za-z\d]+/);
   const isQuote = (word = ""): boolean => new RegExp(`^(?:${QUOTES})$`, "i").test(word);
   // In "my_rates_usdt", the word before the quote is no coin.
   const isCoin = (word: string): boolean => word === word.toUpperCase() || isMarketName(word);

@@ -1,3 +1,4 @@
+import type { Funding } from "../../data/bar-types.ts";
 import type { TrialLog } from "../../runs/performance/trial-logs.ts";
 import { shortHash, triedMarket } from "../../runs/performance/tried-market.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
@@ -10,15 +11,17 @@ interface Tried {
   /** Of the data files. */
   readonly sha256: string;
   readonly settings: BacktestSettings;
+  readonly funding?: Funding | undefined;
 }
 
 /** Where a backtest, or the sweep whose best variant it is, counts among the trials. */
-export function trialLogOf(record: BacktestRecord, { runs, name, sha256, settings }: Tried): TrialLog {
+export function trialLogOf(record: BacktestRecord, { runs, name, sha256, settings, funding }: Tried): TrialLog {
   const { startMs, endMs, instruments, daily } = record;
   const symbols = instruments.map(({ symbol }) => symbol);
   const market = triedMarket(symbols, { timeMs: daily.timeMs, price: daily.leadPrice ?? daily.price });
   // Variants that pay other costs would rank by those, and make any choice among them look stable.
   const { fee, makerFee, slippage, borrow, limits } = settings;
-  const strategy = shortHash(JSON.stringify([name, fee, makerFee, slippage, borrow, limits]));
+  const ofMarkets = [instruments.map(({ text }) => text), funding !== undefined];
+  const strategy = shortHash(JSON.stringify([name, fee, makerFee, slippage, borrow, limits, ofMarkets]));
   return { runs, data: sha256, market, period: { startMs, endMs }, strategy };
 }

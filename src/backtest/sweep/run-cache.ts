@@ -33,21 +33,8 @@ export class RunCache {
     this.#agentFiles = codeFiles(inputs.agentPath);
     const series = [inputs.bars, ...(inputs.others ?? [])].map((source) => spooledBars(source));
     const market = [
-      series.map((bars) => [
-        bars.kind,
-        bars.symbol,
-        bars.intervalMs,
-        bars.tick,
-        bars.lot,
-        bars.hasVolume,
-        bars.firstMs,
-        bars.lastMs,
-        bars.actions,
-        bars.timeZone,
-        bars.role,
-        bars.venue,
-        bars.hasClosesOnly,
-      ]),
+      // The rows are hashed below, so how their file was written does not matter.
+      series.map(({ source: { facts } }) => ({ ...facts, sha256: "", defects: [], assumptions: [] })),
       inputs.book && inputs.sha256,
       fundingHash(inputs.funding),
       inputs.funding?.parts,

@@ -1,6 +1,6 @@
 // What the files of a series say about its exchange: by what a download has stored, or else by their names.
 import { existsSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { namesPerpetual } from "../../core/symbol-spelling.ts";
 import { type ListedTerms, listedTermsSchema } from "../../model/listed-terms.ts";
@@ -40,7 +40,7 @@ export function listedAt(exchange: string | undefined): ListedTerms | undefined 
 /** Freqtrade keeps a folder for each exchange, with its perpetuals in `futures`. */
 function freqtradeExchangeOf(path: string, isPerpetual: boolean): string | undefined {
   if (!FREQTRADE_NAME.test(basename(path))) return undefined;
-  const folder = basename(dirname(path).replace(/[/\\]futures$/, ""));
+  const folder = basename(dirname(resolve(path)).replace(/[/\\]futures$/, ""));
   if (!isKnownExchange(folder)) return undefined;
   return isPerpetual ? `${folder}-${folder === "binance" ? "usdm" : "perp"}` : folder;
 }
