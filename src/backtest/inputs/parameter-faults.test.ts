@@ -5,6 +5,13 @@ import { parameterFaults } from "./parameter-faults.ts";
 
 const SOURCE = `/** With a stop. */ ({ parameters: { stoploss = 0.03, trail = true, side = "long" } }) => {}`;
 
+test("a text is refused for a number whose default stands before a spread of the parameters", () => {
+  const source = `({ parameters }) => { const own = { level: 30, ...parameters }; return { size: 5 }; }`;
+  expect(parameterFaults({ level: "3O", size: "5%" }, { source, file: "a.ts" })).toEqual([
+    '--set level: expected a number such as 30, found the text "3O"',
+  ]);
+});
+
 test.each([
   [{ stoploss: 0.01, trail: false, side: "short" }, /^$/],
   [{ stoplos: 0.01 }, /never reads.*did you mean.*stoploss/],

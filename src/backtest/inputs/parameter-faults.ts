@@ -74,10 +74,19 @@ export function parameterFaults(parameters: Parameters, reader: ParameterReader)
     }
     if (typeof value !== "string" || !isWord) return [];
     // As text, Python's False counts as true, and 5% as no number.
-    const given = new RegExp(String.raw`[{,]\s*${name}\s*=\s*(true|false|-?[\d.][\d._e-]*)\s*[,}]`).exec(code)?.[1];
+    const given = defaultIn(code, name);
     const expected = /^(?:true|false)$/i.test(given ?? value) ? "true or false" : given && `a number such as ${given}`;
     return expected === undefined ? [] : `${place}: expected ${expected}, found the text "${value}"`;
   });
+}
+
+/** A default that is a number, true or false, as in `{ size = 5 }` or `{ size: 5, ...parameters }`. */
+function defaultIn(code: string, name: string): string | undefined {
+  const literal = String.raw`\s*(true|false|-?[\d.][\d._e-]*)\s*`;
+  const found = new RegExp(String.raw`[{,]\s*${name}\s*(?:=${literal}[,}]|:${literal},[^{}]*\.\.\.parameters\b)`).exec(
+    code,
+  );
+  return found?.[1] ?? found?.[2];
 }
 
 function faultsOf(

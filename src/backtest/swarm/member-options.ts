@@ -9,7 +9,7 @@ import { spellingsIn } from "../../core/symbol-spelling.ts";
 import { withSharesNamed } from "../../desk/model/limits.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
 import { type LimitTexts, type Member, type Swarm, withChanges } from "../../runs/inputs/swarm-file.ts";
-import { limitsOfSwarm, stricter } from "../../runs/inputs/swarm-limits.ts";
+import { checkMemberLosses, limitsOfSwarm, stricter } from "../../runs/inputs/swarm-limits.ts";
 import { ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
@@ -57,6 +57,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const loaded = swarmOf(options.agent);
   assert(loaded !== undefined, "the agent is a swarm");
   const settings = settingsOf(options);
+  checkMemberLosses(loaded.swarm, settings.cash);
   const { swarm, limits, defaultLimits, findings } = honouredInSwarm(
     withChanges(loaded.swarm, settings),
     loaded,

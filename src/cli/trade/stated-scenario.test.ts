@@ -170,6 +170,17 @@ test("a fraction as a loss limit on the command line is refused", async () => {
   await expect(start(strategy(undefined), { limit: ["drawdownMax=0.25"] })).rejects.toThrow("write 25%");
 });
 
+test("a fraction as a member's loss limit is refused, on a desk and in a backtest", async () => {
+  const file = join(mkdtempSync(join(root, "s-")), "book.yaml");
+  writeFileSync(
+    file,
+    JSON.stringify({ members: { ann: { file: strategy(undefined), limits: { drawdownMax: 0.2 } } } }),
+  );
+  const words = "the member ann: limits: drawdownMax: 0.2 would be an amount of money";
+  await expect(start(file)).rejects.toThrow(words);
+  await expect(backtest(file)).rejects.toThrow(words);
+});
+
 test("the command line holds against the file, and the start says so", async () => {
   const later = { scope: "strategy", limit: "dailyLossMax", value: "none", at: "1h" };
   const desk = {

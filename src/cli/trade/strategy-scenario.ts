@@ -17,6 +17,7 @@ import { type CashDivision, divisionOf, divisionText, venuesOf } from "./cash-di
 import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listings.ts";
 import { flagsAt } from "./exchange-options.ts";
 import { checkLossAmounts } from "../../desk/model/limits.ts";
+import { checkMemberLosses } from "../../runs/inputs/swarm-limits.ts";
 import { givenLimits, limitsOf, orderRateOf } from "./strategy-limits.ts";
 import { adviceFieldOf } from "./advice-field.ts";
 import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
@@ -214,7 +215,10 @@ export function buildScenario(
   surroundings: Surroundings,
 ): StrategyScenario {
   // An existing desk must start, or its stops would not run. A file's limits were checked as it was read.
-  if (surroundings.existing?.terms === undefined) checkLossAmounts(givenLimits(flags), flags.cash ?? CASH);
+  if (surroundings.existing?.terms === undefined) {
+    checkLossAmounts(givenLimits(flags), flags.cash ?? CASH);
+    if (strategy.swarm !== undefined) checkMemberLosses(strategy.swarm, flags.cash ?? CASH);
+  }
   const built = statedScenario(strategy, flags, (own, limited) =>
     own.swarm === undefined
       ? buildAlone(own, limited, surroundings)

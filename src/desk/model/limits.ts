@@ -116,12 +116,12 @@ export function withSharesNamed<Value>(given: Readonly<Record<string, Value>>): 
 }
 
 /** A number is an amount of money, and one below 1 on a larger account is meant as a share. @throws {UserError} */
-export function checkLossAmounts(limits: Readonly<Record<string, unknown>>, cash: number): void {
+export function checkLossAmounts(limits: Readonly<Record<string, unknown>>, cash: number, place = "--limit "): void {
   for (const { money } of Object.values(LOSS_LIMITS)) {
     const amount = Number(limits[money]);
     if (amount > 0 && amount < 1 && cash >= FRACTION_CASH_MIN)
       throw new UserError(
-        `--limit ${money}: ${amount} would be an amount of money: for a share of the equity, write ${Number(`${amount}e2`)}%`,
+        `${place}${money}: ${amount} would be an amount of money: for a share of the equity, write ${Number(`${amount}e2`)}%`,
       );
   }
 }

@@ -1,6 +1,6 @@
 // Which of a swarm's limits count against the sum, and which against each member.
 import { UserError } from "../../core/errors.ts";
-import { LIMITS, type LimitName, LOSS_NAMES, withSharesNamed } from "../../desk/model/limits.ts";
+import { checkLossAmounts, LIMITS, type LimitName, LOSS_NAMES, withSharesNamed } from "../../desk/model/limits.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
 import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
 import type { LimitTexts, Swarm } from "./swarm-file.ts";
@@ -74,4 +74,9 @@ function amountOf(name: string, value: LimitTexts[string]): number {
   if (limitValue("money", value, DECIMALS) === undefined)
     throw new UserError(`--limit ${name}: ${expectedValue("money")}, found ${value}`);
   return Number(value);
+}
+
+/** @param cash the swarm's @throws {UserError} if a member's loss limit is a fraction that was meant as a share */
+export function checkMemberLosses({ members }: Swarm, cash: number): void {
+  for (const { name, limits } of members) checkLossAmounts(limits, cash, `the member ${name}: limits: `);
 }
