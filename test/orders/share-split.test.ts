@@ -117,3 +117,14 @@ test.each([2, 0.5])("a close that has waited for a split by %d sells all the new
   expect([accept(rig).run(15).held(), rig.account.lots]).toEqual([0, 0]);
   rig.call((agent) => expect(agent.orders).toEqual([]));
 });
+
+test("an offer that a restart has taken from the book does not come back at its old price after a split", () => {
+  const rig = new OrderRig().changeRules({ maySplit: true, stops: "none" });
+  rig.account.feeRate = 0;
+  rig
+    .call((agent, eth) => agent.buy(eth, { qty: 2 }))
+    .call((agent, eth) => agent.sell(eth, { qty: 0.8, price: 4_500 }));
+  rig.restart(() => changeShares(rig, 0.5).move(600_000)).run(10);
+  expect([accept(rig).run(15).held(), rig.rests]).toEqual([10_000, []]);
+  expect(rig.givenUp).toEqual([expect.stringContaining("the share has split")]);
+});

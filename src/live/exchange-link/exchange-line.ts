@@ -16,7 +16,7 @@ import { ExchangeFills, NO_FEE_PRICES } from "./exchange-fills.ts";
 import { ExchangeMarket, type Grids } from "./exchange-market.ts";
 import { ExchangeOrders } from "./exchange-orders.ts";
 import type { ExchangeTermsOptions } from "./exchange-terms.ts";
-import { ExchangeTerms, isExit } from "./exchange-terms.ts";
+import { isAtBroker, ExchangeTerms, isExit } from "./exchange-terms.ts";
 import { KeyWatch } from "./key-watch.ts";
 import { NotJoined } from "./late-account.ts";
 import type { DeskBooks, LineParts } from "./line-parts.ts";
@@ -100,7 +100,7 @@ export class ExchangeLine {
       filters: facts.instruments,
       isShared: spec.isShared,
       takesLateOrders: connector.refusesLateOrders !== true,
-      isBroker: connector.refusesLateOrders !== true && (spec.brokerFile ?? spec.fix) !== undefined,
+      isBroker: isAtBroker(spec, connector),
       log: (text) => this.#log(text),
     });
     const tell = (message: LineMessage): void => {

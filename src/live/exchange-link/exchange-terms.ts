@@ -20,6 +20,7 @@ import type {
 import { nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { rulesOf, sharedGrid } from "./exchange-rules.ts";
 import { OrderBounds } from "./order-bounds.ts";
+import type { Connector, ExchangeSpec } from "../../connectors/connector.ts";
 
 export const TAG_CHARS = 6;
 const FOREIGN = "~";
@@ -283,4 +284,9 @@ export class ExchangeTerms {
     assert(market !== undefined, "only reports about the desk's instruments are translated");
     return market;
   }
+}
+
+/** Whether an account is one at a broker, where a share may split without any report. */
+export function isAtBroker(spec: ExchangeSpec, connector: Pick<Connector, "refusesLateOrders">): boolean {
+  return connector.refusesLateOrders !== true && (spec.brokerFile ?? spec.fix) !== undefined;
 }

@@ -3,7 +3,7 @@ import { persistently } from "../exchange-link/cancel-at-exchange.ts";
 import type { CheckedAccount } from "../exchange-link/exchange-access.ts";
 import { accessExchange } from "../exchange-link/exchange-access.ts";
 import { accountDigestIn, accountsDigest, originUnixMsOf } from "../exchange-link/exchange-journal.ts";
-import { ExchangeTerms } from "../exchange-link/exchange-terms.ts";
+import { ExchangeTerms, isAtBroker } from "../exchange-link/exchange-terms.ts";
 import { askEach } from "../exchange-link/many-symbols.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { ExchangeContact } from "../desk/venue-contact.ts";
@@ -111,6 +111,7 @@ function closersOf(account: CheckedAccount, desk: string, journal: JournaledBook
     originMs: originUnixMsOf(journal.market),
     filters: account.facts.instruments,
     isShared: account.spec.isShared,
+    isBroker: isAtBroker(account.spec, account.connector),
     log: ignore,
   });
   const parts = {

@@ -1,5 +1,5 @@
 import { parseExactJson } from "../../core/exact-json.ts";
-import type { Lots, Nanos } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
 import { Orders } from "../../desk/execution/orders.ts";
 import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
@@ -40,6 +40,8 @@ export class JournaledBooks {
   readonly orders: Orders;
   /** The journal's market, which names its origin and accounts. */
   readonly market: string;
+  /** By market: the price at which a position was last valued. */
+  readonly lastPrices: Map<number, Ticks> = new Map();
   /** The number and the time of the last entry. */
   entries = 0;
   lastNs: Nanos = 0;
@@ -116,6 +118,7 @@ export class JournaledBooks {
     switch (entry.kind) {
       case "positionKept":
       case "paymentsKept":
+      case "balancesKept":
       case "knownOrderKept":
       case "quarantineKept":
       case "provisionalKept":
@@ -129,6 +132,13 @@ export class JournaledBooks {
         return void portfolio.resolve(entry);
       case "positionTaken":
         return portfolio.adjustPosition(entry.market, entry.lots, entry.markTicks);
+      case "balanceTaken":
+        return portfolio.balances[entry.venue].add(
+          entry.asset,
+          entry.units - portfolio.balances[entry.venue].of(entry.asset),
+        );
+      case "equityMarked":
+        return entry.lastPrices?.forEach(({ market, priceTicks }) => this.lastPrices.set(market, priceTicks));
       case "positionTransferred":
         return portfolio.transfer(entry);
       case "feeTakenInKind":

@@ -61,9 +61,9 @@ class LeftAccount {
   readonly #filters: Partial<InstrumentFilters>;
   readonly #terms;
 
-  constructor(lots: number, filters: Partial<InstrumentFilters> = {}) {
+  constructor(lots: number, filters: Partial<InstrumentFilters> = {}, { isBroker = false } = {}) {
     this.#filters = filters;
-    this.#terms = lineWith({}, { filters }).terms;
+    this.#terms = lineWith({}, { filters, isBroker }).terms;
     this.portfolio = new Portfolio({ listing: this.#terms.options.listing, subAccounts: ["agent"] });
     this.portfolio.expect({
       clientOrderId: "alpha-0-0",
@@ -105,6 +105,7 @@ class LeftAccount {
       journal: {
         portfolio: this.portfolio,
         entries: 1,
+        lastPrices: new Map([[0, 600_000]]),
         fillsSinceNs: () => 0,
         orders: { unfinished: [{ plan: { market: 0, stop: {} }, clientOrderId: "alpha-1-0" }] },
       },
@@ -136,6 +137,22 @@ class LeftAccount {
     };
   }
 }
+
+test.each([
+  { factor: 2, priceFactor: 2, closed: "0.000", problem: "a split of 2 for 1: start the desk" },
+  { factor: 0.5, priceFactor: 0.5, closed: "0.000", problem: "a split of 1 for 2: start the desk" },
+  { factor: 1, priceFactor: 2, closed: "0.100", problem: "" },
+  { factor: 2, priceFactor: 1, closed: "0.100", problem: "" },
+])("at a broker, $factor times the shares at the price divided by $priceFactor", async (row) => {
+  const account = new LeftAccount(100, {}, { isBroker: true });
+  // The owner has three times as many.
+  const { baseAsset, lotUnits } = account.portfolio.listing.markets[0].listed;
+  account.portfolio.balances[0].add(baseAsset, BigInt(300 * lotUnits));
+  account.lots = 400 * row.factor;
+  account.best.mockReturnValue(600_000 / row.priceFactor);
+  const { closed, problem = "" } = await account.close();
+  expect([closed, problem]).toEqual([row.closed, row.problem && expect.stringContaining(row.problem)]);
+});
 
 describe.each([
   { name: "a long contract", sign: 1, filters: CONTRACT, side: "sell", price: "57000.0" },

@@ -5,6 +5,7 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import { closableUnder, hasReduceOnly } from "../../desk/model/market-rules.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
+import { splitOf, splitText } from "../../desk/model/share-split.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -97,10 +98,21 @@ export class PositionCloser {
     if (rules === undefined) throw new Error("the exchange does not list it");
     this.#leftLots = await persistently(() => this.#tally.heldLots());
     if (this.#leftLots === 0) return rules;
+    if (rules.maySplit === true) await this.#checkNoSplit();
     const haltedAs = terms.filtersOf(this.#symbol)?.haltedAs;
     if (haltedAs !== undefined) throw new Error(`trading is halted (${haltedAs})`);
     await this.#bestTicks();
     return rules;
+  }
+
+  /** The journal counts old shares, so closing those would leave some behind, or sell the owner's. @throws {Error} */
+  async #checkNoSplit(): Promise<void> {
+    const { unexplained } = this.#tally;
+    const lastTicks = this.#parts.journal.lastPrices.get(this.#market);
+    if (unexplained === undefined || lastTicks === undefined) return;
+    const ratio = splitOf(unexplained, lastTicks / (await this.#bestTicks()));
+    if (ratio !== undefined)
+      throw new Error(`it seems to have had ${splitText(ratio)}: start the desk, which books that and closes it`);
   }
 
   get #lotsToClose(): Lots {

@@ -51,6 +51,7 @@ interface Script {
   readonly namesakes?: NamesakePolicy;
   readonly desk?: string;
   readonly tag?: string;
+  readonly isBroker?: boolean;
   readonly bestTicks?: () => number;
   readonly rates?: RateSource;
   readonly nowNs?: LineParts["nowNs"];
@@ -76,6 +77,7 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
     venue: 0,
     originMs: Number.parseInt(script.tag ?? "zz", 36),
     filters: [{ ...BTC, minNotional: "100", maxQty: "1", ...script.filters }],
+    isBroker: script.isBroker,
     log: () => undefined,
   });
   const parts: LineParts = {
