@@ -175,6 +175,14 @@ test.for([false, true])("a closed market trades its weight at its opening, also 
   expect(rig.standby().agents.onBars.memory.of("mine-1")?.state?.json).toBe("{}");
 });
 
+test("a halt ends a weight that waits for its market, and a resume does not bring it back", () => {
+  const path = table("weights", 'return pd.DataFrame({"A": 0.01001, "B": 0.02001}, candles.index)[step == 2]');
+  const { rig } = pythonDesk(path, LONG, B_OPENS_LATE);
+  rig.runTo(4).haltByPerson().runTo(5).resume().runTo(6);
+  expect(rig.desk.kill.engaged).toEqual([]);
+  expect(rig.runTo().trades).toEqual([["2: buy 10"], []]);
+});
+
 test("a purchase waits for the sale in a closed market that is to pay for it", () => {
   const rows = 'pd.DataFrame({"A": 0.9 * (step == 17), "B": 0.9 * (step == 1)})[step.isin([1, 17])]';
   const closes = Array.from({ length: 60 }, () => 100);

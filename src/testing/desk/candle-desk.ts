@@ -150,6 +150,11 @@ agents: [${groups.join(", ")}]${instruments === undefined ? "" : `\ninstruments:
     return this;
   }
 
+  resume(): this {
+    this.#operate(DeskAction.releaseKill, "operator");
+    return this;
+  }
+
   haltByWatcher(): this {
     this.#operate(DeskAction.engageKill, "watcher");
     return this;

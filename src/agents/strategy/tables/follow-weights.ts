@@ -1,5 +1,6 @@
 // What a row of weights makes a strategy do. Every mode goes by this one rule.
 import { assert } from "../../../core/assert.ts";
+import { namesText } from "../../../core/names-text.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import { GRACE_MS_MAX } from "../bar-feed.ts";
@@ -34,6 +35,29 @@ export function followWeights(agent: HostedAgent, { weights, tolerance, symbols 
   const isLeftAlone = (market: Market): boolean => !isDue(market) || waiting.includes(market);
   sendTarget({ agent, universe, orders, isLate, isLeftAlone }, weights, { tolerance });
   return waiting.map((market) => universe.nameOf(market));
+}
+
+/**
+ * A kill ends a weight that waits for its market, as it would cancel its order. One that only reduces a position outlasts
+ * `reduceOnly` and a loss limit. @returns the symbols that still wait
+ */
+export function withoutKilled(
+  agent: HostedAgent,
+  { weights, symbols }: { readonly weights: WeightRow; readonly symbols: readonly string[] },
+): string[] {
+  const { universe } = strategyOf(agent);
+  const { port } = agent.host;
+  const isKilled = (market: Market): boolean => {
+    const wantedShare = weights[universe.nameOf(market)] ?? 0;
+    const heldShare = agent.holding(market).value / agent.equity;
+    const onlyReduces = wantedShare * heldShare >= 0 && Math.abs(wantedShare) <= Math.abs(heldShare);
+    return port.store?.isHalted(market, onlyReduces ? "exit" : "entry") === true;
+  };
+  const killed = universe.markets
+    .filter((market) => symbols.includes(universe.nameOf(market)) && isKilled(market))
+    .map((market) => universe.nameOf(market));
+  if (killed.length > 0) port.notice(`a kill or a loss limit has ended the waiting weights of ${namesText(killed)}`);
+  return symbols.filter((symbol) => !killed.includes(symbol));
 }
 
 /** Whether the market has stopped trading for good, or until further notice. Its last close then no longer stands. */

@@ -1,3 +1,4 @@
+import { namesText } from "../../../core/names-text.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import type { Bar } from "../../bar.ts";
 import type { OwnHandlers, OwnSetup } from "../../define-agent.ts";
@@ -9,15 +10,15 @@ import type { Loaded, Progress, RemoteRequest } from "../remote/remote-protocol.
 import { unixMsOf } from "../strategy-port.ts";
 import { dueRowsOf } from "./due-rows.ts";
 import { exitsOf, followRow, type SignalRow, stillMissed } from "./follow-row.ts";
-import { followWeights, opensMsOf, strategyOf, type WeightRow } from "./follow-weights.ts";
+import { followWeights, opensMsOf, strategyOf, type WeightRow, withoutKilled } from "./follow-weights.ts";
 import { namesFunding } from "./frame-columns.ts";
 import { checkTerms } from "./table-terms.ts";
 import type { MadeTable } from "./table-source.ts";
 import { TableWindows, type WindowPart } from "./table-windows.ts";
 import { followerOf, type TableFollower } from "./whole-table.ts";
 
-/** After a restart, the markets' hours are known only once the past has been loaded. */
-const LOADING_MS = 1_000;
+/** How often weights that wait look for a kill. After a restart, the markets' hours are known only once the past has been loaded. */
+const LOOK_MS = 1_000;
 
 /** What rows have asked for while orders were off, or a market was closed. It is saved, so that a second crash loses nothing. */
 interface Missed {
@@ -45,6 +46,8 @@ export class TableProxy {
   /** The rows up to this time were decided at earlier closes. */
   #decidedMs = -Infinity;
   #openingTimer: number | undefined;
+  /** When the first of the markets that wait opens. */
+  #opensMs = -Infinity;
 
   /**
    * @param ownColumns as a desk has listed them. A backtest is asked at the start, since it answers at once.
@@ -99,7 +102,7 @@ export class TableProxy {
     if (this.#ownColumns === undefined) port.listColumns(words, (names) => void (ownColumns = names));
     const markets = hasWeights ? universe.markets : [this.#market];
     this.#windows = new TableWindows(hosted, markets, { words, ownColumns });
-    if ((agent.state as Missed).waitingSymbols !== undefined) this.#wakeIn(agent, LOADING_MS);
+    if ((agent.state as Missed).waitingSymbols !== undefined) this.#wakeIn(agent, LOOK_MS);
   }
 
   /** Entries on missed rows are dropped, so those matter only to a strategy with something to close. */
@@ -154,8 +157,14 @@ export class TableProxy {
     const { missedWeights, waitingSymbols } = agent.state as Missed;
     this.#openingTimer = undefined;
     if (missedWeights === undefined || waitingSymbols === undefined) return;
-    if (agent.isWarmingUp) this.#wakeIn(agent, LOADING_MS);
-    else this.#trade(agent, missedWeights, waitingSymbols);
+    const hosted = hostedOf(agent);
+    const left = withoutKilled(hosted, { weights: missedWeights, symbols: waitingSymbols });
+    if (left.length < waitingSymbols.length)
+      agent.state = left.length === 0 ? {} : { missedWeights, waitingSymbols: left };
+    if (left.length === 0) return;
+    const waitMs = agent.isWarmingUp ? LOOK_MS : this.#opensMs - unixMsOf(hosted.host);
+    if (waitMs > 0) this.#wakeIn(agent, waitMs);
+    else this.#trade(agent, missedWeights, left);
   }
 
   #trade(agent: RunningAgent, weights: WeightRow, symbols: readonly string[] | undefined): void {
@@ -168,13 +177,16 @@ export class TableProxy {
     agent.state = { missedWeights: weights, waitingSymbols };
     const { universe } = strategyOf(hosted);
     const waiting = universe.markets.filter((market) => waitingSymbols.includes(universe.nameOf(market)));
-    const waitsMs = waiting.map((market) => opensMsOf(hosted, market) - unixMsOf(hosted.host));
-    this.#wakeIn(agent, Math.min(...waitsMs.filter((waitMs) => waitMs > 0)));
+    const nowMs = unixMsOf(hosted.host);
+    this.#opensMs = Math.min(...waiting.map((market) => opensMsOf(hosted, market)).filter((ms) => ms > nowMs));
+    if (symbols === undefined)
+      hosted.host.port.notice(`the weights of ${namesText(waitingSymbols)} wait for an opening`);
+    this.#wakeIn(agent, this.#opensMs - nowMs);
   }
 
   #wakeIn(agent: RunningAgent, delayMs: number): void {
     if (this.#openingTimer !== undefined) agent.cancelTimer(this.#openingTimer);
-    this.#openingTimer = agent.setTimer(delayMs * NS_PER_MILLISECOND);
+    this.#openingTimer = agent.setTimer(Math.min(delayMs, LOOK_MS) * NS_PER_MILLISECOND);
   }
 }
 
