@@ -169,7 +169,10 @@ function causeOf(
   };
   if (cold.includes(timeMs)) return warmingUp;
   if (bars < backtest.markets)
-    return { kind: "late", sentence: `That close had only ${bars} of ${backtest.markets} bars in time.` };
+    return {
+      kind: "late",
+      sentence: `That close had only ${bars} of ${backtest.markets} bars in time. If a market was closed, a desk sends its orders at the next opening.`,
+    };
   const fills = backtest.record.fills.map((fill) => ({
     timeMs: fill.timeMs,
     symbol: fill.instrument,
