@@ -70,6 +70,8 @@ class Feed(Strategy):
   const paper = place.start(..."paper news.mjs feed.py --exchange local --runs failed".split(" "));
   await paper.waitForLog("refused: [secret]");
   await paper.waitForLog("token=[secret]");
+  const { stdout } = await place.run("status", "--json", "--desk", "desks/swarm-paper-local");
+  expect([stdout.includes("refused: [secret]"), stdout.includes("scriptsecret")]).toEqual([true, false]);
   paper.child.kill("SIGINT");
   await paper.ended;
   const files = globSync(`${place.file("failed")}/swarm/**/*`).filter((path) => statSync(path).isFile());

@@ -20,6 +20,7 @@ import { unitsText } from "../../core/units-text.ts";
 import { lossBase, lossLimit } from "../../desk/risk/loss-limit.ts";
 import type { SeriesStanding } from "../../trading/own-data/series-watch.ts";
 import { type HedgeStatus, hedgesOf } from "./hedges-status.ts";
+import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -113,13 +114,14 @@ export function statusOf(
     ticks > 0 ? formatOnGrid(ticks, listing.markets[market].listed.instrument.tick) : "";
   const { ownData, bars } = desk.agents.onBars;
   const summary = summarizeDesk(desk);
-  const blocks = blocksOf(desk, about.nowNs);
+  // A failed strategy's error is among the blocks and the alerts.
+  const blocks = withoutSecretFields(blocksOf(desk, about.nowNs));
   return {
     ...summary,
     strategies: withHolds(summary.strategies, desk, blocks),
     ...(summary.members && { members: withHolds(summary.members, desk, blocks) }),
     alerts: summary.alerts.map((each) => ({
-      ...each,
+      ...(each.alert === "agentFailed" ? withoutSecretFields(each) : each),
       isFading: desk.monitor.alerts.isFading(each.alert, each.subject),
     })),
     pid: COMMAND_PID,

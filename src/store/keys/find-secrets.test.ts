@@ -30,6 +30,11 @@ test.each([
   expect(hasSecret(text, { isYaml: false })).toBe(false);
 });
 
+test("a known secret is also left out as an address spells it", () => {
+  vi.stubEnv("NEWS_TOKEN", "nw+Tok3n/77==");
+  expect(withoutKnownSecrets("GET /v1/nw%2BTok3n%2F77%3D%3D failed")).toBe("GET /v1/[secret] failed");
+});
+
 test("settings lose their recipients, keys and passwords, and nothing else", () => {
   vi.stubEnv("NEWS_TOKEN", "from-the-environment");
   vi.stubEnv("TRADESWARM_KEY_FILE", "/etc/desk/keys");

@@ -60,7 +60,9 @@ function knownSecrets(): string[] {
   );
   const found = [...variables, ...process.argv.flatMap((word) => secretsIn(word))];
   // A number would be cut out of the figures.
-  return found.filter((each) => each.length >= SECRET_CHARS_MIN && Number.isNaN(Number(each)));
+  const secrets = found.filter((each) => each.length >= SECRET_CHARS_MIN && Number.isNaN(Number(each)));
+  // An error repeats a key as its request's address has it.
+  return [...new Set(secrets.flatMap((each) => [each, encodeURIComponent(each)]))];
 }
 
 function secretsIn(text: string, patterns: readonly RegExp[] = [...SHAPES, ...SETTINGS]): string[] {
