@@ -96,10 +96,11 @@ export function trainingScores(
 export function checkNoneStopped(choices: readonly Choice[], { trainDays, testDays }: Windows): void {
   for (const [index, { parameters, record }] of choices.entries()) {
     const { daily, fills, limitsBroken = 0 } = record;
+    if (limitsBroken === 0) continue;
     const start = trainDays + index * testDays;
     const hasLaterFill = fills.some(({ timeMs }) => timeMs >= daily.timeMs[start]);
     const isHolding = [...exposureOf(record, start, 1).values()].some((value) => Math.abs(value) > CRUMBS);
-    if (limitsBroken === 0 || hasLaterFill || isHolding) continue;
+    if (hasLaterFill || isHolding) continue;
     throw new UserError(
       `--walk-forward: a loss limit has stopped ${parametersText(parameters)} for good before it was chosen for ${timeText(daily.timeMs[start])}, so those days would test nothing: leave drawdownMax out, or give --limit drawdownMax=none`,
     );

@@ -11,16 +11,17 @@ import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type {
+  Connector,
   ExchangeFee,
   ExchangeFill,
   ExchangeOrder,
   ExchangeOrderRequest,
+  ExchangeSpec,
   InstrumentFilters,
 } from "../../connectors/connector.ts";
 import { nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { rulesOf, sharedGrid } from "./exchange-rules.ts";
 import { OrderBounds } from "./order-bounds.ts";
-import type { Connector, ExchangeSpec } from "../../connectors/connector.ts";
 
 export const TAG_CHARS = 6;
 const FOREIGN = "~";
