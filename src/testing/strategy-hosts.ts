@@ -17,16 +17,18 @@ export interface Prices {
   readonly closes: Readonly<Record<string, readonly number[]>>;
   readonly past: number;
   readonly minNotional?: number;
+  /** Of each candle. */
+  readonly volume?: number;
 }
 
 /** Opening time, open, high, low, close and volume. */
 export function candlesOf(
-  { closes, past }: Prices,
+  { closes, past, volume = 2 }: Prices,
   symbol: string,
 ): [number, number, number, number, number, number][] {
   return closes[symbol].map((close, at) => {
     const open = closes[symbol][Math.max(0, at - 1)];
-    return [START_MS + (at - past) * BAR_MS, open, Math.max(open, close), Math.min(open, close), close, 2];
+    return [START_MS + (at - past) * BAR_MS, open, Math.max(open, close), Math.min(open, close), close, volume];
   });
 }
 

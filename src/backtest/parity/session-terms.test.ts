@@ -37,6 +37,22 @@ test("agents that share no budget at the desk do not count each other's profit i
   expect(equitiesInB).toEqual(atDesk);
 });
 
+test("bars without volume, as a broker's quotes give them, fill the backtest's orders", async () => {
+  const inAndOut = defineAgent(({ market }) => ({
+    onBar(agent, { close }) {
+      if (agent.isWarmingUp) return;
+      if (close === 100 && agent.position(market) === 0) agent.buy(market, { qty: 10 });
+      if (close === 101 && agent.position(market) > 0) agent.sell(market, { qty: 10 });
+    },
+  }));
+  const agent = onBarsOf(inAndOut, {});
+  const session = new BarSession();
+  const prices = { past: 1, volume: 0, closes: { A: [100, 100, 100, 101, 101, 101] } };
+  new CandleDesk(agent, prices, { onDesk: (desk, scenario) => session.watch(desk, scenario) }).start().runTo();
+  session.loaders.set("mine-1", () => Promise.resolve(agent));
+  expect(await session.run()).toMatchObject([{ orders: 2, equal: 2, difference: null }]);
+});
+
 test.each([
   [undefined, 0],
   ["17:00", 1],
