@@ -13,7 +13,7 @@ export interface WalkedRecord extends Pick<TrackRecord, Named | "startingCash" |
 }
 
 export function packWalked(record: TrackRecord): Uint8Array {
-  const { name, mode, instrument, currency, calendar, startingCash, cashRate, costs, daily, limitsBroken } = record;
+  const { name, mode, instrument, currency, calendar, startingCash, cashRate, costs, daily, limitsBroken = 0 } = record;
   const members = record.members?.map((member) => ({ name: member.name }));
   const fills = record.fills.map((fill) => {
     const { timeMs, agent, side, price, qty, splitFactor, pointValue } = fill;
