@@ -46,7 +46,7 @@ describe("a stop entry that waits at the desk", () => {
       const missed = reach(placed(), far).run(5);
       expect([missed.holds, missed.givenUp]).toEqual([
         0,
-        [expect.stringContaining("no more to offer near its trigger")],
+        [expect.stringContaining("nothing to offer near its trigger")],
       ]);
     });
   });
