@@ -198,10 +198,10 @@ test("an exit that the FIX session refuses goes by REST, and an entry does not",
 test("a short pays each dividend once, also one that falls due while the desk is away", async () => {
   const rig = await ConnectedDesk.open(USDM);
   const paidAt = async (count: number): Promise<void> => {
-    const paid = await rig.exchange
-      .account()
-      .call<Body[]>("GET /fapi/v1/income", { incomeType: "SPECIAL_FUNDING_FEE" });
-    expect(paid).toHaveLength(count);
+    const income = await rig.exchange.account().call<Body[]>("GET /fapi/v1/income", {});
+    expect(income.filter((row) => row["incomeType"] === "SPECIAL_FUNDING_FEE")).toHaveLength(count);
+    // Ordinary funding can fall due during the test, and the desk books it in the same sum.
+    const paid = income.filter((row) => String(row["incomeType"]).endsWith("FUNDING_FEE"));
     const { subAccounts, listing } = rig.desk.path.portfolio;
     const quote = listing.assets.indexOf("USDT");
     const booked = Number(subAccounts[1].funding.of(quote)) / 10 ** listing.assets.assets[quote].decimals;
