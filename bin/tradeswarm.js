@@ -1,9 +1,14 @@
 #!/usr/bin/env node
 // The launcher is plain JavaScript for any Node from 18 on, because it finds a newer Node for the program.
-import { spawn } from "node:child_process";
-import { existsSync, readFileSync, statSync } from "node:fs";
-import * as nodeModule from "node:module";
-import { fileURLToPath } from "node:url";
+import nodeModule from "node:module";
+import { privateFolder } from "./private-folder.js";
+
+// To import one of Node's modules would load all that its getters lead to.
+const require = nodeModule.createRequire(import.meta.url);
+/** @type {typeof import("node:fs")} */
+const { existsSync, readFileSync, statSync } = require("node:fs");
+/** @type {typeof import("node:url")} */
+const { fileURLToPath } = require("node:url");
 
 const NODE_MAJOR_MIN = 26;
 const EXIT_USAGE = 2;
@@ -31,8 +36,9 @@ function isUnfinishedCheckout() {
 
 async function runHere() {
   const launcherEnv = dieWithLauncher();
-  // Without it, half of the time until a run begins goes into reading the same sources anew.
-  nodeModule.enableCompileCache();
+  // It spares compiling packages, and stripping the types of a strategy. Node's own folder for it could be another user's.
+  const cache = privateFolder("tradeswarm-cache");
+  if (cache !== undefined) nodeModule.enableCompileCache(cache);
   const entry = new URL(runsSources() ? "../src/cli/launch.ts" : "../dist/cli/launch.js", import.meta.url);
   /** @type {{ launch(args: readonly string[], launcherEnv: NodeJS.ProcessEnv): Promise<number> }} */
   const cli = await import(entry.href);
@@ -92,6 +98,8 @@ function differsFromBundle(src) {
 
 /** @param {string} executable */
 function runUnder(executable) {
+  /** @type {typeof import("node:child_process")} */
+  const { spawn } = require("node:child_process");
   const launcher = fileURLToPath(import.meta.url);
   const env = { ...process.env, TRADESWARM_LAUNCHER: String(process.pid) };
   const child = spawn(executable, [launcher, ...process.argv.slice(2)], { stdio: "inherit", env });

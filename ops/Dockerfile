@@ -4,7 +4,9 @@ WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit
 COPY tsconfig.json tsconfig.build.json vite.config.ts ./
-COPY scripts/build-package.ts scripts/bundle-program.ts scripts/bind-constants.ts scripts/
+COPY bin bin
+COPY scripts/build-package.ts scripts/
+COPY scripts/bundle scripts/bundle
 COPY src src
 COPY web web
 RUN node scripts/build-package.ts

@@ -14,7 +14,7 @@ if (existsSync(compiler)) {
     const args = [compiler, "-p", join(root, "tsconfig.build.json")];
     process.exitCode = spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1;
   }
-  const { bundleProgram } = await import("./bundle-program.ts");
+  const { bundleProgram } = await import("./bundle/bundle-program.ts");
   await bundleProgram(root);
   // Under any other value that the shell may have, the dashboard is built for debugging, with this machine's paths in it.
   process.env["NODE_ENV"] = "production";

@@ -12,7 +12,7 @@ export interface Part {
 }
 
 /** What makes the package and starts it. */
-const PACKAGING = ["bin", "package-lock.json", "scripts/build-package.ts", "scripts/bundle-program.ts"];
+const PACKAGING = ["bin", "package-lock.json", "scripts/build-package.ts", "scripts/bundle"];
 
 export const PARTS: readonly Part[] = [
   { name: "commit", tier: "commit" },

@@ -35,7 +35,7 @@ const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
  */
 export async function launch(args: readonly string[], launcherEnv: NodeJS.ProcessEnv = {}): Promise<number> {
   avoidCompilerFault();
-  registerHooks({ resolve: resolveOwnModule });
+  if (import.meta.url.endsWith(".ts")) registerHooks({ resolve: resolveOwnModule });
   if (HAS_SUPERVISOR && soleAgentOf(args) !== undefined) useRealStderr();
   const format = logFormat();
   if (format === "json") writeAsRecords(process.stderr);

@@ -1,14 +1,11 @@
 import type { ResolveFnOutput, ResolveHookSync } from "node:module";
 
 const ROOT = new URL("../", import.meta.url).href;
-const EXTENSION = import.meta.url.slice(-3);
-const FORMAT = EXTENSION === ".ts" ? "module-typescript" : "module";
-
 const PACKAGES = "/node_modules/";
 const inPackages = new Map<string, ResolveFnOutput>();
 
 /**
- * Resolves imports between the program's own modules without asking the file system, and each file of a package once.
+ * Resolves imports between the program's own sources without asking the file system, and each file of a package once.
  * For each of those thousands of imports, Node would look for symbolic links and parse `package.json`, which is a third
  * of the start-up time.
  */
@@ -19,10 +16,10 @@ export const resolveOwnModule: ResolveHookSync = (specifier, context, next) => {
   if (
     parentURL.startsWith(ROOT) &&
     url.startsWith(ROOT) &&
-    url.endsWith(EXTENSION) &&
+    url.endsWith(".ts") &&
     !url.includes(PACKAGES, ROOT.length - 1)
   )
-    return { url, format: FORMAT, shortCircuit: true };
+    return { url, format: "module-typescript", shortCircuit: true };
   if (!url.includes(PACKAGES) || !conditions.includes("import")) return next(specifier, context);
   if (!inPackages.has(url)) inPackages.set(url, next(specifier, context));
   return { url, ...inPackages.get(url), shortCircuit: true };

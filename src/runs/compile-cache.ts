@@ -1,4 +1,4 @@
-import { getCompileCacheDir } from "node:module";
+import { flushCompileCache, getCompileCacheDir } from "node:module";
 import { dirname } from "node:path";
 
 /**
@@ -8,4 +8,10 @@ import { dirname } from "node:path";
 export function sharedCompileCache(): string {
   const ofVersion = getCompileCacheDir();
   return ofVersion === undefined ? "" : dirname(ofVersion);
+}
+
+/** Writes the caches of compiled code now, and not only at the exit. The bundle's loader listens for this event. */
+export function saveCompiledCode(): void {
+  flushCompileCache();
+  process.emit("saveCompiledCode");
 }

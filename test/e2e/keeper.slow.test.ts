@@ -40,8 +40,8 @@ async function setUp() {
   return { place, args, folder: new DeskFolder(place.file("desk")), whenResting };
 }
 
-const WITHOUT_HALT = `import { registerHooks } from "node:module";
-registerHooks({ load: (url, context, next) => next(url.replace("dead-desk", "gone"), context) });`;
+const WITHOUT_HALT = `import { replaceCode } from "${import.meta.resolve("./replaced-code.js")}";
+replaceCode((code) => code.replace("function haltDeadDesk", "function is gone"));`;
 
 test.each([
   ["as its watcher would", "", true],

@@ -1,19 +1,27 @@
-import { hash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { join, relative } from "node:path";
-import { modulesOf } from "../../runs/inputs/agent-modules.ts";
+import { createHash } from "node:crypto";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 
+/** The file of dist/ in which the build notes the hash of its sources. */
+export const CODE_HASH_FILE = "sources.sha256";
 /** `src` or `dist`. */
 const RUNNING = join(import.meta.dirname, "..", "..");
 
-/**
- * Identifies a file of the program with all that it imports by relative paths. A checkout is the same version whether it
- * runs its sources or their bundle.
- */
-export function ownCodeHash(path: string): string {
-  const source = join(RUNNING, "..", "src", relative(RUNNING, path)).replace(/\.js$/, ".ts");
-  return modulesOf(existsSync(source) ? source : path)
-    .map((module) => hash("sha256", boundedFile(module, BytesMax.state)))
-    .join();
+let known: string | undefined;
+
+/** Identifies the program's code. A checkout is the same version whether it runs its sources or their bundle. */
+export function ownCodeHash(): string {
+  known ??= import.meta.url.endsWith(".ts")
+    ? hashOfSources(RUNNING)
+    : boundedFile(join(RUNNING, CODE_HASH_FILE), BytesMax.state).toString();
+  return known;
+}
+
+export function hashOfSources(src: string): string {
+  const paths = readdirSync(src, { recursive: true, encoding: "utf8" });
+  const sources = paths.filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts"));
+  const hash = createHash("sha256");
+  for (const path of sources.sort()) hash.update(boundedFile(join(src, path), BytesMax.state));
+  return hash.digest("hex");
 }

@@ -1,7 +1,6 @@
 import { createHash, hash } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
@@ -11,7 +10,6 @@ import { codeFiles, fundingHash } from "../replay/backtest-manifest.ts";
 import { spooledBars } from "../../data/series/spooled-bars.ts";
 import { importedPackages } from "./imported-packages.ts";
 import { ownCodeHash } from "./code-hash.ts";
-import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
 import type { WarmUpSummary, WarmUpTask } from "./warm-up-tasks.ts";
 import { columnsHash, textsHash } from "../../data/own/market-columns.ts";
@@ -42,7 +40,7 @@ export class RunCache {
       textsHash(series.map(({ source }) => source)),
     ];
     const agentHash = this.#agentFiles.map(({ sha256 }) => sha256).join();
-    const code = [inputs.name, agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
+    const code = [inputs.name, agentHash, ownCodeHash(), process.versions.v8];
     code.push(...Object.entries(importedPackages(modulesOf(inputs.agentPath))).flat());
     const key = createHash("sha256").update(
       JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),

@@ -30,7 +30,7 @@ import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";
 import { serveModel } from "../advice/model-channel.ts";
 import type { AskModel } from "../model-calls/answers.ts";
 
-export const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
+const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
 const LOOK_MS = 100;
 /** Each run may import the agent anew, and a thread can never free a module. */
 const RUNS_PER_WORKER = 1_000;

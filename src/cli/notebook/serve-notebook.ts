@@ -1,10 +1,9 @@
 // The engine's side of python/src/tradeswarm/kept_engine.py: one process runs a notebook's commands, one after another.
 import { on } from "node:events";
-import { flushCompileCache } from "node:module";
 import { extname, parse } from "node:path";
 import { PassThrough, Writable } from "node:stream";
 import { Worker } from "node:worker_threads";
-import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { saveCompiledCode, sharedCompileCache } from "../../runs/compile-cache.ts";
 import { betweenCommands, keepSparesForLater } from "../../runs/python/spare-python.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { setWatchdog } from "../../runs/watchdog/watched-call.ts";
@@ -32,8 +31,8 @@ export async function serveNotebook(): Promise<void> {
     const isLast = await leftovers.exist();
     await tell({ ...ending, isLast });
     if (isLast) return;
-    // Node would write it at the exit, which an interrupted cell does not allow.
-    flushCompileCache();
+    // An interrupted cell allows no exit.
+    saveCompiledCode();
   }
 }
 

@@ -1,4 +1,5 @@
 import { setFlagsFromString } from "node:v8";
+import { saveCompiledCode } from "../../runs/compile-cache.ts";
 
 /** Later than a command's imports, whose compile cache depends on the flags, and sooner than V8's first attempt. */
 const DELAY_MS = 5_000;
@@ -10,7 +11,7 @@ const HAS_FLAGS = process.versions.node.startsWith("26.");
  * to 80 ms. With this it leaves the heap alone then, and keeps its memory.
  */
 export function keepPausesShort(delayMs: number = DELAY_MS): void {
-  if (HAS_FLAGS) setTimeout(() => setFlagsFromString("--memory-reducer-gc-count=0"), delayMs).unref();
+  setTimeout(() => setForGood("--memory-reducer-gc-count=0"), delayMs).unref();
 }
 
 /**
@@ -18,11 +19,12 @@ export function keepPausesShort(delayMs: number = DELAY_MS): void {
  * order path may take hours to get that far. Call it after the imports.
  */
 export function optimizeEarly(): void {
-  if (!HAS_FLAGS) return;
-  setFlagsFromString("--invocation-count-for-feedback-allocation=1");
-  setFlagsFromString("--baseline-batch-compilation-threshold=0");
-  setFlagsFromString("--invocation-count-for-maglev=20");
-  setFlagsFromString("--minimum-invocations-after-ic-update=20");
+  setForGood(
+    "--invocation-count-for-feedback-allocation=1",
+    "--baseline-batch-compilation-threshold=0",
+    "--invocation-count-for-maglev=20",
+    "--minimum-invocations-after-ic-update=20",
+  );
 }
 
 /**
@@ -53,5 +55,12 @@ export async function withYoungObjects<Result>(work: () => Promise<Result>): Pro
  * At the size that it has after start-up, that takes 2 to 6 ms.
  */
 export function keepYoungGenerationSmall(): void {
-  if (HAS_FLAGS) setFlagsFromString("--semi-space-growth-factor=1");
+  setForGood("--semi-space-growth-factor=1");
+}
+
+function setForGood(...flags: readonly string[]): void {
+  if (!HAS_FLAGS) return;
+  // Code that is taken under other flags is of no use to the next start.
+  saveCompiledCode();
+  for (const flag of flags) setFlagsFromString(flag);
 }

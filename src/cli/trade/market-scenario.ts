@@ -6,7 +6,7 @@ import type { ScenarioInput } from "../../lab/study/fly-scenario.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
 import { readText } from "../../runs/inputs/read-text.ts";
 import { liveBooksOf } from "../../world/scenario/exchange-venues.ts";
-import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
+import { SCENARIO_CHARS_MAX } from "../../world/scenario/finding.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { type StrategyFile } from "./strategy-file.ts";

@@ -10,7 +10,7 @@ import { deskProblems } from "../../runs/inputs/desk-fields/files-in-scenario.ts
 import { Disagreement, stricterCriterion, stricterLimit } from "../../runs/inputs/desk-fields/stricter-value.ts";
 import { desk as deskSchema } from "../../world/scenario/desk-schema.ts";
 import { lacksListings } from "../../world/scenario/exchange-venues.ts";
-import { member } from "../../world/scenario/known-keys.ts";
+import { member } from "../../world/scenario/member.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
 import { loosenedGuards, loosens } from "../../runs/inputs/desk-fields/loosened-guards.ts";

@@ -1,6 +1,5 @@
-import { hash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import { fileURLToPath } from "node:url";
 import type { Redis } from "ioredis";
 import { z } from "zod";
 import { messageOf } from "../../agents/guard/isolation.ts";
@@ -10,8 +9,6 @@ import { currentVersions } from "../../runs/manifest.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
 import { outageMsMax, silenceMsMax } from "../../store/outage.ts";
 import { ownCodeHash } from "../../backtest/sweep/code-hash.ts";
-import { WORKER_URL } from "../../backtest/sweep/sweep-thread.ts";
-import { JOB_MAIN } from "./job-process.ts";
 import { RedisClient } from "../../store/redis-client.ts";
 import type { RedisAddress } from "../../store/redis-address.ts";
 
@@ -117,9 +114,8 @@ function blobKey(id: string): string {
   return `${KEY_PREFIX}:blob:${id}`;
 }
 
-/** Two checkouts can share a version number, so it includes a hash of the code that runs jobs. */
+/** Two checkouts can share a version number, so it includes a hash of the code. */
 function fleetVersion(): string {
   const { tradeswarm, node } = currentVersions();
-  const code = hash("sha256", [JOB_MAIN, fileURLToPath(WORKER_URL)].map(ownCodeHash).join());
-  return `${tradeswarm}+${code.slice(0, 12)} on Node ${node.split(".")[0]}`;
+  return `${tradeswarm}+${ownCodeHash().slice(0, 12)} on Node ${node.split(".")[0]}`;
 }

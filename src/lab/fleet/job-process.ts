@@ -18,7 +18,7 @@ import { assert } from "../../core/assert.ts";
 import type { JobReply, JobRequest } from "./job-main.ts";
 import type { Outcome, Task, Work } from "./work.ts";
 
-export const JOB_MAIN = join(import.meta.dirname, `job-main${extname(import.meta.url)}`);
+const JOB_MAIN = join(import.meta.dirname, `job-main${extname(import.meta.url)}`);
 
 type ReadBlob = (id: string) => Promise<Buffer>;
 

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { errorText, UserError } from "../../core/errors.ts";
 import { checkFormat, formatOf, lastOfKind, marketOf, raiseFormat } from "../../store/desk-journal/journal-database.ts";
 import { JOURNAL_FORMAT } from "../../store/desk-journal/journal-format.ts";
-import { valueAt } from "../../world/scenario/known-keys.ts";
+import { valueAt } from "../../world/scenario/member.ts";
 import { findCode } from "../code/code-record.ts";
 import { accountOfMarket, readJournal } from "../exchange-link/exchange-journal.ts";
 import { type DeskFolder, readText } from "./desk-folder.ts";

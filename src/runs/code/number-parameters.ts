@@ -1,5 +1,4 @@
-import { createRequire } from "node:module";
-import type * as Parser from "@babel/parser";
+import { parse } from "@babel/parser";
 
 type Node = Readonly<Record<string, unknown>>;
 type NumberParameter = readonly [name: string, fallback: number];
@@ -17,7 +16,6 @@ export function numberParameters(file: string, source: string): NumberParameter[
     const found = signature.replaceAll(/#.*/g, "").matchAll(PYTHON_NUMBER_ARGUMENT);
     return Array.from(found, ([, name, digits]) => [name, Number(digits.replaceAll("_", ""))]);
   }
-  const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Parser;
   try {
     return parametersIn(parse(source, { sourceType: "module", plugins: ["typescript"], attachComment: false }).program);
   } catch (error) {

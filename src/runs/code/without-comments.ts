@@ -1,7 +1,6 @@
-import { createRequire } from "node:module";
-import type * as Parser from "@babel/parser";
+import { parse } from "@babel/parser";
 
-type Comments = NonNullable<ReturnType<typeof Parser.parse>["comments"]>;
+type Comments = NonNullable<ReturnType<typeof parse>["comments"]>;
 
 const PYTHON_FUNCTION = /^\s*def \w+\(/m;
 const SCRIPT_EXPORT = /^export /m;
@@ -28,8 +27,6 @@ export function withoutComments(source: string, path?: string): string {
 }
 
 function commentsIn(program: string): Comments {
-  // Loaded late, because most commands read no code.
-  const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Parser;
   try {
     // Recovery lets several modules stand in one text, although each has a default export.
     const options = { sourceType: "module", errorRecovery: true, attachComment: false } as const;

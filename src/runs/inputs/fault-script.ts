@@ -4,8 +4,7 @@ import type { ExternalInput } from "../../kernel/external-input.ts";
 import { FaultCommands } from "../../world/fault-commands.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { readText } from "./read-text.ts";
-import { PROBLEMS_MAX } from "../../world/scenario/finding.ts";
-import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
+import { PROBLEMS_MAX, SCENARIO_CHARS_MAX } from "../../world/scenario/finding.ts";
 
 /**
  * Reads a file of faults, a command a line, each with its time; empty lines and those that begin with # are left out.

@@ -1,7 +1,8 @@
 import { dirname, resolve } from "node:path";
 import { errorMessage, UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
-import { SCENARIO_CHARS_MAX, parseScenario } from "../../world/scenario/parse.ts";
+import { SCENARIO_CHARS_MAX } from "../../world/scenario/finding.ts";
+import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { withOwnDesks } from "./own-desks.ts";
 import { withStandIns } from "./stand-ins.ts";

@@ -1,7 +1,6 @@
-import { createRequire } from "node:module";
-import type * as Parser from "@babel/parser";
+import { parse } from "@babel/parser";
 
-type Program = ReturnType<typeof Parser.parse>["program"];
+type Program = ReturnType<typeof parse>["program"];
 type Statement = Program["body"][number];
 type Declarator = Extract<Statement, { type: "VariableDeclaration" }>["declarations"][number];
 
@@ -37,7 +36,6 @@ const REFLECTION = /^(?:MetaProperty|Import|ImportExpression)$/;
  * `bars` and `books` that it does not read itself, and the agent. Whatever else it has counts as state.
  */
 export function isStateless(source: string): boolean {
-  const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Parser;
   let program: Program;
   try {
     program = parse(source, { sourceType: "module", plugins: ["typescript"], attachComment: false }).program;

@@ -7,12 +7,12 @@ import { brokerNameOf, isBrokerFile, whyNoBrokerFile } from "../../model/broker-
 import { didYouMean } from "../../core/suggestion.ts";
 import { LIMITS, type LimitTexts, withSharesNamed } from "../../desk/model/limits.ts";
 import { ALLOCATION_RULES, type AllocationRule } from "../../desk/strategies/allocation-rules.ts";
-import { pathText, PROBLEMS_MAX } from "../../world/scenario/finding.ts";
-import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
+import { pathText, PROBLEMS_MAX, SCENARIO_CHARS_MAX } from "../../world/scenario/finding.ts";
 import { strictFields } from "../../world/scenario/strict-fields.ts";
 import { hasTopKey, YamlSource } from "../../world/scenario/yaml-source.ts";
 import { viewOf } from "../code/kept-code.ts";
-import { readStatedDesk, type StatedDesk } from "./desk-fields/stated-desk.ts";
+import { deskReader } from "./desk-fields/desk-reader.ts";
+import type { StatedDesk } from "./desk-fields/stated-desk.ts";
 import { readText } from "./read-text.ts";
 
 /** The name of a swarm that is only a list of files. */
@@ -156,7 +156,7 @@ export function readSwarmFile(file: string): Swarm {
   );
   if (desk === undefined) return swarm;
   const names = swarm.members.map(({ name }) => name);
-  return withDesk(swarm, readStatedDesk(desk, { file: basename(original), names, isSwarm: true }));
+  return withDesk(swarm, deskReader()(desk, { file: basename(original), names, isSwarm: true }));
 }
 
 /** @throws {UserError} if a member has a limit in both places */

@@ -1,5 +1,4 @@
-import { createRequire } from "node:module";
-import type * as Parser from "@babel/parser";
+import { parse } from "@babel/parser";
 
 /** The global function that throws once the running agent has to stop. */
 export const SAFEPOINT = "tradeswarmSafepoint";
@@ -23,7 +22,6 @@ type Insertion = readonly [at: number, text: string];
  * async function or a callback without ending its callers too. Line numbers stay as they are.
  */
 export function withSafepoints(source: string): string {
-  const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Parser;
   const insertions: Insertion[] = [];
   try {
     collect(parse(source, { sourceType: "unambiguous", plugins: ["typescript"], attachComment: false }), insertions);

@@ -3,7 +3,8 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { type Path, pathText } from "./finding.ts";
-import { defaultOf, keysAt, member, unknownKeyText } from "./known-keys.ts";
+import { defaultOf, keysAt, unknownKeyText } from "./known-keys.ts";
+import { member } from "./member.ts";
 import { NESTING_MAX } from "./yaml-source.ts";
 
 const GROUP_LISTS = ["population", "agents"] as const;

@@ -1,3 +1,6 @@
+/** Characters that a scenario may have. */
+export const SCENARIO_CHARS_MAX = 4_000_000;
+
 /** Keys and places in lists, from the outside in. */
 export type Path = readonly PropertyKey[];
 

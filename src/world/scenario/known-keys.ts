@@ -1,5 +1,6 @@
 import { scenarioJsonSchema } from "./json-schema.ts";
 import type { Path } from "./finding.ts";
+import { member } from "./member.ts";
 import { alternatives } from "../../core/expectation.ts";
 import { nearest } from "../../core/suggestion.ts";
 
@@ -56,16 +57,4 @@ function propertiesOf(schema: unknown, value: unknown): ReadonlyMap<string, unkn
 
 function kindOf(branch: unknown): unknown {
   return member(member(member(branch, "properties"), "kind"), "const");
-}
-
-/** What an object or a list of unknown shape has under a key of its own. */
-export function member(value: unknown, key: PropertyKey): unknown {
-  return value instanceof Object && Object.hasOwn(value, key)
-    ? (value as Record<PropertyKey, unknown>)[key]
-    : undefined;
-}
-
-/** What stands at a path of mappings and lists, if anything does. */
-export function valueAt(value: unknown, path: Path): unknown {
-  return path.reduce(member, value);
 }

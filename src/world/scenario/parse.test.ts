@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { UserError } from "../../core/errors.ts";
 import { POPULATION_KINDS } from "../population-kinds.ts";
 import { alternatives } from "../../core/expectation.ts";
-import { PROBLEMS_MAX } from "./finding.ts";
-import { SCENARIO_CHARS_MAX, parseScenario } from "./parse.ts";
+import { PROBLEMS_MAX, SCENARIO_CHARS_MAX } from "./finding.ts";
+import { parseScenario } from "./parse.ts";
 
 /** Lines 1 to 6 are right; the cases go on with line 7. */
 const HEAD = `version: 1

@@ -6,10 +6,11 @@ import { checkScenario, DURATION_NS_MAX } from "./check.ts";
 import { expectation, innermost } from "../../core/expectation.ts";
 import { inlineLessons } from "./inline-lessons.ts";
 import type { Finding, Path } from "./finding.ts";
-import { PROBLEMS_MAX, pathText } from "./finding.ts";
+import { PROBLEMS_MAX, pathText, SCENARIO_CHARS_MAX } from "./finding.ts";
 import type { ReadFile } from "./graph-file.ts";
 import { inlineGraph } from "./graph-file.ts";
-import { member, unknownKeyText, valueAt } from "./known-keys.ts";
+import { unknownKeyText } from "./known-keys.ts";
+import { member, valueAt } from "./member.ts";
 import { mayHoldKey, refusePastedKey } from "./pasted-keys.ts";
 import type { Scenario } from "./schema.ts";
 import { scenarioSchema } from "./schema.ts";
@@ -20,9 +21,6 @@ import { exchangesOf } from "./exchange-venues.ts";
 import { describeInstruments } from "./described-instruments.ts";
 import { withRemovalsNoted } from "./off-groups.ts";
 import { dropRemovedFields } from "./removed-fields.ts";
-
-/** Characters that a scenario may have. */
-export const SCENARIO_CHARS_MAX = 4_000_000;
 
 export interface ScenarioUse {
   /** Whether a simulated market without a `duration` runs for as long as one can. */

@@ -1,6 +1,6 @@
 // Fields that earlier releases took in a scenario. A stored run or an existing desk may still have them.
 import { type Path, pathText } from "./finding.ts";
-import { member, valueAt } from "./known-keys.ts";
+import { member, valueAt } from "./member.ts";
 
 interface Removal {
   readonly section: "agents" | "population";

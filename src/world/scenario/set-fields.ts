@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { type Problem, UserError } from "../../core/errors.ts";
 import { fieldAt, resolvePath } from "./field-path.ts";
 import { type Path, pathText } from "./finding.ts";
-import { member } from "./known-keys.ts";
+import { member } from "./member.ts";
 import { mayHoldKey, refusePastedKey } from "./pasted-keys.ts";
 import { YamlSource } from "./yaml-source.ts";
 

@@ -1,6 +1,6 @@
 // Lays fields of a desk over others, without wiping what they do not name.
 import { isDeepStrictEqual } from "node:util";
-import { member } from "../../../world/scenario/known-keys.ts";
+import { member } from "../../../world/scenario/member.ts";
 
 /** Fields as a scenario's file has them. */
 export type Fields = Readonly<Record<string, unknown>>;

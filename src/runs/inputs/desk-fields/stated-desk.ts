@@ -8,7 +8,7 @@ import { thresholdProblem } from "../../../world/scenario/check-desk-monitor.ts"
 import { desk as deskSchema } from "../../../world/scenario/desk-schema.ts";
 import { fieldAt, resolvePath } from "../../../world/scenario/field-path.ts";
 import { type Path, pathText, PROBLEMS_MAX } from "../../../world/scenario/finding.ts";
-import { member } from "../../../world/scenario/known-keys.ts";
+import { member } from "../../../world/scenario/member.ts";
 import { findingsBy } from "../../../world/scenario/parse.ts";
 import { withField } from "../../../world/scenario/set-fields.ts";
 import { ALLOWED_STEPS, firstStepOf, refusalOf, STRATEGY_REFUSALS } from "./field-rules.ts";

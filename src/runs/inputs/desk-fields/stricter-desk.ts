@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { desk as deskSchema, type DeskSpec, type LimitSpec } from "../../../world/scenario/desk-schema.ts";
 import { strategy as strategySchema, type StrategyFields } from "../../../world/scenario/desk-signal-schema.ts";
-import { member } from "../../../world/scenario/known-keys.ts";
+import { member } from "../../../world/scenario/member.ts";
 import { loosens } from "./loosened-guards.ts";
 import { asMember } from "./member-desks.ts";
 import { type Fields, joined, leavesOf } from "./merged-fields.ts";
