@@ -3,6 +3,7 @@ import { ExitCode } from "../core/errors.ts";
 import { withConsole } from "../backtest/host/agent-console.ts";
 import { HELP_ALL, useHelp } from "./help.ts";
 import { createProgram, EXAMPLES } from "./program.ts";
+import { statusOf } from "./shell/command-status.ts";
 import { prepareProcess } from "./shell/prepare-process.ts";
 import { reportError, withoutPasswords } from "./shell/report-error.ts";
 import { warnOfRepeatedOptions } from "./shell/repeated-options.ts";
@@ -19,8 +20,10 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
   const staging = args.some((arg) => arg.includes("s3://"))
     ? new (await import("./shell/staging.ts")).Staging()
     : undefined;
+  using shown = new DisposableStack();
   const root = new Command()
     .configureOutput({ outputError: (text, write) => write(withoutPasswords(withExample(text, args), args)) })
+    .hook("preAction", (_program, action) => void shown.use(statusOf(action)))
     .hook("preAction", (_program, action) => staging?.prepare(action));
   const program = createProgram((code) => {
     exitCode = code;

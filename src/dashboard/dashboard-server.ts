@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { errorText, UserError } from "../core/errors.ts";
+import { beginServing } from "../core/phase.ts";
 import type { RunStatus } from "../runs/dashboard/state.ts";
 import { Access, secretIn } from "./access.ts";
 import { Commands } from "./commands.ts";
@@ -76,6 +77,7 @@ export class DashboardServer {
     { host, port }: DashboardAddress = { host: "127.0.0.1", port: 0 },
     home?: string,
   ): Promise<DashboardServer> {
+    beginServing();
     const server = createServer({ requestTimeout: REQUEST_MS_MAX });
     server.maxConnections = CONNECTIONS_MAX;
     try {

@@ -13,8 +13,8 @@ import { WarmProgram } from "./warm-program.ts";
 
 export const ROOT = join(import.meta.dirname, "..", "..");
 const LAUNCHER = join(ROOT, "bin", "tradeswarm.js");
-/** A line of progress comes when five seconds are over: on a machine that stands still, behind anything. */
-const PROGRESS = /^ {2}[ \d]{3} % {2}.*\n/gm;
+/** A line of progress comes when two seconds are over: on a machine that stands still, behind anything. */
+const PROGRESS = /^ {2}.* \(\d+ s\)\n/gm;
 
 /** For all files that a worker runs. */
 const program = new WarmProgram();

@@ -60,7 +60,8 @@ function playUntilMail({ loop, terms }: Sleeve, cursor: BarCursor, stretch: Stre
     const { openMs } = cursor;
     if (ticker.rows >= progressRows) {
       onProgress?.(ticker.rows / terms.bars.count, ticker.nowMs);
-      progressRows = ticker.rows + ROWS_PER_PROGRESS;
+      // A slow strategy is heard of early too.
+      progressRows = ticker.rows + Math.min(ticker.rows + 1, ROWS_PER_PROGRESS);
     }
     loop.closeIfDue(Math.min(openMs, toMs));
     if (!mail.isEmpty) return openMs <= toMs;

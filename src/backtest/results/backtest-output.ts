@@ -20,6 +20,7 @@ import { resultHash } from "../orders/order-tape.ts";
 import { resultFigures, resultsOf } from "../../runs/performance/results.ts";
 import type { VenueSummary } from "../venues/backtest-venues.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
+import { beginPhase } from "../../core/phase.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary
@@ -109,6 +110,7 @@ export interface StoredBacktest {
 
 /** Writes a backtest's folder, and counts it among the trials on its data. */
 export function storeBacktest(checked: CheckedBacktest, storing: Storing): StoredBacktest {
+  using _ = beginPhase("storing the run");
   const { record, orders, answers } = checked;
   const { runs, started, command, code, sources, inputs, settings } = storing;
   const directory =

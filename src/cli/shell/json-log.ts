@@ -39,9 +39,14 @@ function messageOf(record: string): string | undefined {
 
 /** Writes one line of the structured log. */
 export function writeRecord(stream: Writable, text: string, fields?: object, done?: () => void): boolean {
+  return Writable.prototype.write.call(stream, recordText(text, fields), "utf8", done);
+}
+
+/** One line of the structured log; nothing for a blank text. */
+export function recordText(text: string, fields?: object): string {
   const message = stripVTControlCharacters(text).trim();
   const level = LEVELS.find(([start]) => start.test(message))?.[1] ?? "info";
   const source = { command: process.argv[2], host: hostname(), pid: process.pid };
   const record = JSON.stringify({ time: new Date().toISOString(), level, message, ...source, ...fields });
-  return Writable.prototype.write.call(stream, message === "" ? "" : `${record}\n`, "utf8", done);
+  return message === "" ? "" : `${record}\n`;
 }

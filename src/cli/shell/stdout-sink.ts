@@ -1,5 +1,6 @@
 import { writeSync } from "node:fs";
 import type { ByteSink } from "../../runs/compliance-log/ndjson-writer.ts";
+import { CommandStatus } from "./command-status.ts";
 
 const STDOUT = 1;
 /** How long to wait for a reader that is slower than the writer. */
@@ -10,6 +11,12 @@ export class StdoutSink implements ByteSink {
   readonly #pause = new Int32Array(new SharedArrayBuffer(4));
 
   write(bytes: Uint8Array): void {
+    const { current } = CommandStatus;
+    if (current?.sharesStdout === true) current.makeWayFor(bytes, () => this.#writeAll(bytes));
+    else this.#writeAll(bytes);
+  }
+
+  #writeAll(bytes: Uint8Array): void {
     for (let written = 0; written < bytes.length;) {
       try {
         written += writeSync(STDOUT, bytes, written, bytes.length - written);

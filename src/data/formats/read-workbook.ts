@@ -1,10 +1,17 @@
+import { statSync } from "node:fs";
+import { basename } from "node:path";
 import { UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import type { TextSource } from "../../store/import/line-reader.ts";
 import { memorySource } from "../series/memory-source.ts";
 import { isTextName } from "../own/column-roles.ts";
 
+/** A larger workbook may take a second, in which its library reports nothing. */
+const LONG_BYTES = 2 ** 20;
+
 /** The sheets of an Excel workbook that are not empty, each as CSV with a line for each row. */
 export async function sheetsOf(path: string, { writesMidnight = false } = {}): Promise<TextSource[]> {
+  using _ = beginPhase(`reading ${basename(path)}`, { isLong: statSync(path).size > LONG_BYTES });
   const { default: readWorkbook } = await import("read-excel-file/node");
   const sheets = await readWorkbook(path).catch((error: unknown) => {
     throw new UserError(`${path}: is damaged, or no Excel workbook: ${(error as Error).message.split("\n")[0]}`);

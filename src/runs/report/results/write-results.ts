@@ -16,6 +16,7 @@ import { type CsvFile, writeCsv } from "./csv-file.ts";
 import { resultsPage } from "./results-page.ts";
 import { type DatedTrade, RecordDays } from "../../performance/record-days.ts";
 import { withoutKnownSecrets } from "../../../store/keys/find-secrets.ts";
+import { beginPhase } from "../../../core/phase.ts";
 
 /** Shorter runs write their finer curve to equity.csv. */
 const DAILY_ROWS_FROM_DAYS = 7;
@@ -56,6 +57,7 @@ export function writeAllTables(folder: string, record: TrackRecord): Results {
 
 /** Replaces an earlier report in one step. */
 export function writeReport(folder: string, results: Results): void {
+  using _ = beginPhase("writing the report");
   const path = join(folder, "report.html");
   writeFileSync(`${path}.part`, withoutKnownSecrets(resultsPage(results)));
   renameSync(`${path}.part`, path);

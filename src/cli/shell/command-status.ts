@@ -1,0 +1,142 @@
+import { fstatSync } from "node:fs";
+import { extname } from "node:path";
+import type { Writable } from "node:stream";
+import { Worker } from "node:worker_threads";
+import type { Command } from "commander";
+import { type Phase, type PhaseNews, PHASES } from "../../core/phase.ts";
+import { printable } from "../../core/printable.ts";
+import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { logFormat } from "./json-log.ts";
+import { StatusLine, type StatusStyle } from "./status-line.ts";
+import type { StatusThreadData } from "./status-thread.ts";
+
+/** A thread costs 30 ms, which a command that ends before this time is spared. */
+const THREAD_AFTER_MS = 1_000;
+/** A line that is wider than its terminal cannot be taken away. */
+const PHASE_CHARS_MAX = 70;
+const LINE_FEED = 10;
+/** The encoding that `_write` gets with bytes. */
+const AS_BYTES = "buffer" as BufferEncoding;
+/** These go on until Ctrl-C. With their first output they have begun to serve, and nobody waits for them any more. */
+const SERVERS = /^(?:paper|rehearse|live|watch|serve|exchange|mcp|record|worker|chain up|wallet signer)$/;
+
+/** @returns nothing for a command that is to be quiet */
+export function statusOf(command: Command): CommandStatus | undefined {
+  if (command.optsWithGlobals()["quiet"] === true) return undefined;
+  const words: string[] = [];
+  for (let each = command; each.parent !== null; each = each.parent) words.unshift(each.name());
+  return new CommandStatus(words.join(" "));
+}
+
+/** Keeps the status line of a running command up to date, and out of the way of all other output. */
+export class CommandStatus implements Disposable {
+  static current: CommandStatus | undefined;
+  /** Whether stdout goes where stderr goes. */
+  readonly sharesStdout: boolean;
+  readonly #name: string;
+  readonly #style: StatusStyle;
+  readonly #line: StatusLine;
+  readonly #undo = new DisposableStack();
+  /** Those that have begun and not ended. The last one is shown. */
+  readonly #phases: Phase[] = [];
+  #isServing = false;
+  #thread: Worker | undefined;
+
+  /** @param name such as "data import" */
+  constructor(name: string) {
+    const { stdout, stderr } = process;
+    this.#name = name;
+    this.#style = logFormat() === "json" ? "records" : stderr.isTTY ? "bar" : "lines";
+    // `write` would put it behind the output for which it makes way.
+    const writeNow = stderr._write.bind(stderr);
+    this.#line = new StatusLine({ style: this.#style, write: (text) => writeNow(Buffer.from(text), AS_BYTES, () => {}) });
+    this.sharesStdout = isSameFile(stdout.fd, stderr.fd);
+    this.#watch(stderr, { isShared: true });
+    this.#watch(stdout, { isShared: this.sharesStdout });
+    const listener = (news: unknown): void => this.#hear(news as PhaseNews);
+    PHASES.subscribe(listener);
+    this.#undo.defer(() => PHASES.unsubscribe(listener));
+    this.#undo.use(setTimeout(() => this.#startThread(), THREAD_AFTER_MS).unref());
+    CommandStatus.current = this;
+    // The command that owns this process speaks for it.
+    if (process.env["TRADESWARM_OWNER"] !== undefined) this.#beginServing();
+    this.showPhase();
+  }
+
+  /** @param share what is done, 0 to 1 */
+  showProgress(share: number, text: string): void {
+    this.#set(text, share);
+  }
+
+  showPhase(): void {
+    const text = `${this.#name}: ${this.#phases.at(-1)?.text ?? "working"}`;
+    this.#set(this.#isServing ? "" : printable(text).slice(0, PHASE_CHARS_MAX));
+  }
+
+  /** Lets `write` put this chunk where the status line is. */
+  makeWayFor(chunk: string | Uint8Array, write: () => void): void {
+    if (chunk.length === 0) return write();
+    const last = typeof chunk === "string" ? chunk.codePointAt(chunk.length - 1) : chunk.at(-1);
+    this.#line.makeWayFor(write, { endsLine: last === LINE_FEED });
+  }
+
+  [Symbol.dispose](): void {
+    this.#beginServing();
+    this.#undo.dispose();
+    CommandStatus.current = undefined;
+  }
+
+  #hear(news: PhaseNews): void {
+    if (news === "serving") return this.#beginServing();
+    if ("begun" in news) this.#phases.push(news.begun);
+    else if (this.#phases.includes(news.ended)) this.#phases.splice(this.#phases.indexOf(news.ended), 1);
+    if (this.#isServing) return;
+    if ("begun" in news && news.begun.isLong) this.#startThread();
+    this.showPhase();
+  }
+
+  #set(text: string, share?: number): void {
+    this.#line.set(text, share);
+    // Work that never pauses lets no timer fire.
+    if (this.#line.ageMs >= THREAD_AFTER_MS) this.#startThread();
+  }
+
+  #beginServing(): void {
+    if (this.#isServing) return;
+    this.#isServing = true;
+    this.showPhase();
+    void this.#thread?.terminate();
+  }
+
+  #startThread(): void {
+    if (this.#thread !== undefined || this.#isServing) return;
+    const workerData: StatusThreadData = { memory: this.#line.memory, style: this.#style, fd: process.stderr.fd };
+    this.#thread = new Worker(new URL(`./status-thread${extname(import.meta.url)}`, import.meta.url), {
+      workerData,
+      argv: process.argv.slice(2),
+      execArgv: [],
+      env: { NODE_COMPILE_CACHE: sharedCompileCache(), NO_COLOR: process.env["NO_COLOR"] ?? "" },
+    });
+    this.#thread.unref();
+  }
+
+  /** `_write` sees what agents, libraries and prompts write too, and the records of the structured log. */
+  #watch(stream: Writable, { isShared }: { readonly isShared: boolean }): void {
+    const write = stream._write.bind(stream);
+    const before = Object.getOwnPropertyDescriptor(stream, "_write");
+    stream._write = (chunk: string | Uint8Array, encoding, done): void => {
+      if (SERVERS.test(this.#name)) this.#beginServing();
+      if (isShared) this.makeWayFor(chunk, () => write(chunk, encoding, done));
+      else write(chunk, encoding, done);
+    };
+    this.#undo.defer(() =>
+      before === undefined ? Reflect.deleteProperty(stream, "_write") : Object.defineProperty(stream, "_write", before),
+    );
+  }
+}
+
+/** A notebook's stdout is in memory, and has no descriptor. */
+function isSameFile(...fds: (number | undefined)[]): boolean {
+  const [one, other] = fds.map((fd) => (fd === undefined ? undefined : fstatSync(fd, { bigint: true })));
+  return one !== undefined && one.dev === other?.dev && one.ino === other.ino;
+}

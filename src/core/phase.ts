@@ -1,0 +1,25 @@
+// Any layer may say what it is doing. The command line listens, and shows it to a user who has had to wait.
+import { channel } from "node:diagnostics_channel";
+
+export interface Phase {
+  /** Such as "reading prices.xlsx". */
+  readonly text: string;
+  /** Whether it is expected to keep its thread busy for seconds, without reporting any progress. */
+  readonly isLong: boolean;
+}
+
+export type PhaseNews = { readonly begun: Phase } | { readonly ended: Phase } | "serving";
+
+export const PHASES = channel("tradeswarm:phases");
+
+/** Names a step until it is disposed of. It is for the few large steps of a command, and not for each of many files or runs. */
+export function beginPhase(text: string, { isLong = false } = {}): Disposable {
+  const phase = { text, isLong };
+  PHASES.publish({ begun: phase } satisfies PhaseNews);
+  return { [Symbol.dispose]: () => PHASES.publish({ ended: phase } satisfies PhaseNews) };
+}
+
+/** From now on the command serves its user, who no longer waits for it. */
+export function beginServing(): void {
+  PHASES.publish("serving" satisfies PhaseNews);
+}
