@@ -1,5 +1,4 @@
 // Any layer may say what it is doing. The command line listens, and shows it to a user who has had to wait.
-import { channel } from "node:diagnostics_channel";
 
 export interface Phase {
   /** Such as "reading prices.xlsx". */
@@ -10,16 +9,21 @@ export interface Phase {
 
 export type PhaseNews = { readonly begun: Phase } | { readonly ended: Phase } | "serving";
 
-export const PHASES = channel("tradeswarm:phases");
+let listener: ((news: PhaseNews) => void) | undefined;
 
 /** Names a step until it is disposed of. It is for the few large steps of a command, and not for each of many files or runs. */
 export function beginPhase(text: string, { isLong = false } = {}): Disposable {
   const phase = { text, isLong };
-  PHASES.publish({ begun: phase } satisfies PhaseNews);
-  return { [Symbol.dispose]: () => PHASES.publish({ ended: phase } satisfies PhaseNews) };
+  listener?.({ begun: phase });
+  return { [Symbol.dispose]: () => listener?.({ ended: phase }) };
 }
 
 /** From now on the command serves its user, who no longer waits for it. */
 export function beginServing(): void {
-  PHASES.publish("serving" satisfies PhaseNews);
+  listener?.("serving");
+}
+
+export function listenToPhases(hear: (news: PhaseNews) => void): Disposable {
+  listener = hear;
+  return { [Symbol.dispose]: () => void (listener = undefined) };
 }

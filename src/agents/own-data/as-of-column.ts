@@ -48,14 +48,20 @@ export class AsOfColumn implements OwnColumn {
     while (kept > 0 && this.#of(kept - 1, KNOWN_MS) >= earliestMs) kept--;
     const later = this.#steps.splice(kept * STEP_NUMBERS);
     this.#count = kept;
-    const joined = (field: number, more: ArrayLike<number>): number[] =>
-      later.filter((_, at) => at % STEP_NUMBERS === field).concat(Array.from(more));
+    const joined = (field: number, more: ArrayLike<number>): ArrayLike<number> =>
+      later.length === 0 ? more : later.filter((_, at) => at % STEP_NUMBERS === field).concat(Array.from(more));
     const knownMs = joined(KNOWN_MS, added.knownMs);
     const timeMs = joined(TIME_MS, added.timeMs);
     const values = joined(VALUE, added.values);
 
-    const order = knownMs.map((_, row) => row).sort((a, b) => knownMs[a] - knownMs[b] || timeMs[a] - timeMs[b]);
-    for (const row of order) if (!Number.isNaN(values[row])) this.#addStep(timeMs[row], knownMs[row], values[row]);
+    const compare = (a: number, b: number): number => knownMs[a] - knownMs[b] || timeMs[a] - timeMs[b];
+    let sorted = 1;
+    while (sorted < knownMs.length && compare(sorted - 1, sorted) <= 0) sorted++;
+    const order = sorted < knownMs.length ? Array.from(knownMs, (_, row) => row).sort(compare) : undefined;
+    for (let at = 0; at < knownMs.length; at++) {
+      const row = order?.[at] ?? at;
+      if (!Number.isNaN(values[row])) this.#addStep(timeMs[row], knownMs[row], values[row]);
+    }
     this.#moveTo(-1);
   }
 

@@ -1,10 +1,12 @@
+import { basename } from "node:path";
 import { EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { printable } from "../../core/printable.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { hashInput, inspectInput } from "../../store/import/input-file.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
 import type { ExtraFile } from "../../data/own/extra-files.ts";
-import type { OwnTableOptions } from "../../data/own/own-table.ts";
+import type { OwnFileOptions } from "../../data/own/read-own-data.ts";
 import { isNumeric } from "../../data/own/market-columns.ts";
 import { holdsText, textMarketsOf, textSymbolsNotes } from "../../data/own/table-texts.ts";
 import type { OwnTable } from "../../data/own/table-types.ts";
@@ -31,13 +33,14 @@ export interface ExtraData {
 export async function loadExtraData(
   sources: readonly ExtraSource[],
   series: readonly BarFacts[],
-  options: OwnTableOptions,
+  options: OwnFileOptions,
 ): Promise<ExtraData> {
   const tables: OwnTable[] = [];
   const sha256s: string[] = [];
   const findings: Finding[] = [];
   const marketZones = zonesOf(series);
   for (const { path, delayMs, data } of sources) {
+    using _ = beginPhase(`reading ${basename(path)}`);
     const { readOwnData } = await import("../../data/own/read-own-data.ts");
     const read = await readOwnData(data === undefined ? path : { place: path, data }, {
       ...options,
@@ -112,10 +115,12 @@ function unusedRows(
 ): Finding[] {
   const traded = series.flatMap(({ symbol, formerly = [] }) => [symbol, ...formerly]);
   const used = new Uint8Array(timeMs.length);
-  for (const symbol of [EVERY_MARKET, ...traded])
-    for (const row of markets.get(marketKey(symbol))?.rows ?? []) used[row] = 1;
+  for (const symbol of [EVERY_MARKET, ...traded]) {
+    const rows = markets.get(marketKey(symbol))?.rows ?? [];
+    for (let at = 0; at < rows.length; at++) used[rows[at]] = 1;
+  }
+  if (!used.includes(0)) return [];
   const count = used.length - used.reduce((sum, flag) => sum + flag, 0);
-  if (count === 0) return [];
   const strangers = [...markets.values()].filter(({ rows }) => rows.some((row) => used[row] === 0));
   const names = namesText(strangers.map(({ symbol }) => symbol));
   const sentence = `${place}: the ${what} of ${names} are not used (${count} of ${used.length}), since the markets are ${namesText(traded)}.`;

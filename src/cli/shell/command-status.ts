@@ -3,7 +3,7 @@ import { extname } from "node:path";
 import type { Writable } from "node:stream";
 import { Worker } from "node:worker_threads";
 import type { Command } from "commander";
-import { type Phase, type PhaseNews, PHASES } from "../../core/phase.ts";
+import { listenToPhases, type Phase, type PhaseNews } from "../../core/phase.ts";
 import { printable } from "../../core/printable.ts";
 import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { logFormat } from "./json-log.ts";
@@ -15,7 +15,8 @@ const THREAD_AFTER_MS = 1_000;
 /** A line that is wider than its terminal cannot be taken away. */
 const PHASE_CHARS_MAX = 70;
 const LINE_FEED = 10;
-/** The encoding that `_write` gets with bytes. */
+/** The method with which a stream does its writing, and the encoding that it gets with bytes. */
+const WRITE = "_write";
 const AS_BYTES = "buffer" as BufferEncoding;
 /** These go on until Ctrl-C. With their first output they have begun to serve, and nobody waits for them any more. */
 const SERVERS = /^(?:paper|rehearse|live|watch|serve|exchange|mcp|record|worker|chain up|wallet signer)$/;
@@ -48,14 +49,15 @@ export class CommandStatus implements Disposable {
     this.#name = name;
     this.#style = logFormat() === "json" ? "records" : stderr.isTTY ? "bar" : "lines";
     // `write` would put it behind the output for which it makes way.
-    const writeNow = stderr._write.bind(stderr);
-    this.#line = new StatusLine({ style: this.#style, write: (text) => writeNow(Buffer.from(text), AS_BYTES, () => {}) });
+    const writeNow = stderr[WRITE].bind(stderr);
+    this.#line = new StatusLine({
+      style: this.#style,
+      write: (text) => writeNow(Buffer.from(text), AS_BYTES, () => {}),
+    });
     this.sharesStdout = isSameFile(stdout.fd, stderr.fd);
     this.#watch(stderr, { isShared: true });
     this.#watch(stdout, { isShared: this.sharesStdout });
-    const listener = (news: unknown): void => this.#hear(news as PhaseNews);
-    PHASES.subscribe(listener);
-    this.#undo.defer(() => PHASES.unsubscribe(listener));
+    this.#undo.use(listenToPhases((news) => this.#hear(news)));
     this.#undo.use(setTimeout(() => this.#startThread(), THREAD_AFTER_MS).unref());
     CommandStatus.current = this;
     // The command that owns this process speaks for it.
@@ -120,17 +122,17 @@ export class CommandStatus implements Disposable {
     this.#thread.unref();
   }
 
-  /** `_write` sees what agents, libraries and prompts write too, and the records of the structured log. */
+  /** It sees what agents, libraries and prompts write too, and the records of the structured log. */
   #watch(stream: Writable, { isShared }: { readonly isShared: boolean }): void {
-    const write = stream._write.bind(stream);
-    const before = Object.getOwnPropertyDescriptor(stream, "_write");
-    stream._write = (chunk: string | Uint8Array, encoding, done): void => {
+    const write = stream[WRITE].bind(stream);
+    const before = Object.getOwnPropertyDescriptor(stream, WRITE);
+    stream[WRITE] = (chunk: string | Uint8Array, encoding, done): void => {
       if (SERVERS.test(this.#name)) this.#beginServing();
       if (isShared) this.makeWayFor(chunk, () => write(chunk, encoding, done));
       else write(chunk, encoding, done);
     };
     this.#undo.defer(() =>
-      before === undefined ? Reflect.deleteProperty(stream, "_write") : Object.defineProperty(stream, "_write", before),
+      before === undefined ? Reflect.deleteProperty(stream, WRITE) : Object.defineProperty(stream, WRITE, before),
     );
   }
 }

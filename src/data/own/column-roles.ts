@@ -1,6 +1,6 @@
 import { columnKey } from "../../store/import/delimited-text.ts";
 import type { Cell } from "./cells.ts";
-import { isStampLike } from "./stamps.ts";
+import { isStampLike } from "./stamp-text.ts";
 
 /** Column keys, the most trusted first. */
 const TIME_NAMES = [

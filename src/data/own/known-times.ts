@@ -1,12 +1,24 @@
 // The one rule for when a value counts: for own data from files and frames, in every mode, and for finished weights.
 import { intervalText, DAY_MS, HOUR_MS, WEEK_MS } from "../../core/bar-interval.ts";
 import { calendarOf, zoneOfMidnights } from "../time/time-zones.ts";
-import { type Grid, gridOf, gridOfPart, gridText, type Labels, periodEnds } from "./stamp-grid.ts";
+import {
+  distinctSorted,
+  type Grid,
+  gridOf,
+  gridOfPart,
+  gridText,
+  type Labels,
+  inOrder,
+  periodEnds,
+  stepsOf,
+} from "./stamp-grid.ts";
 import { type Stretch, stretchesOf } from "./stamp-stretches.ts";
 import type { Stamps } from "./stamps.ts";
 
 /** A series with this share of its table's times keeps the table's grid. */
 const FULL_SHARE = 0.9;
+
+type Rows = readonly number[] | Int32Array;
 
 /** What a table says about when its rows were known. */
 export interface TableTimes {
@@ -41,7 +53,8 @@ export class KnownTimes {
   constructor(table: TableTimes) {
     const { times, marks, markets, droppedMs } = table;
     this.#table = table;
-    const everyRow = Array.from(times.startMs.keys());
+    const everyRow = new Int32Array(times.startMs.length);
+    for (let row = 0; row < everyRow.length; row++) everyRow[row] = row;
     const all = labelsOf(times, everyRow, droppedMs);
     const zone = this.#mayHaveGrid ? lostZoneOf(times, all) : undefined;
     this.#times = zone === undefined ? times : asDates(times, zone);
@@ -53,12 +66,10 @@ export class KnownTimes {
     // The end of a day closes a daily candle, also when clocks change.
     this.#candleMs = stepMs === DAY_MS && this.#times.spans.has("day") ? 0 : stepMs;
 
-    this.#ofNumbers = this.#times.endMs.map((endMs, row) =>
-      this.#counted(row, Math.max(endMs, times.startMs[row] + this.#candleMs)),
-    );
+    this.#ofNumbers = this.#countedAfter(this.#times, this.#candleMs);
     this.#defer(this.#ofNumbers, everyRow, this.#labels, stretches);
     for (const rows of markets) this.#deferPart(this.#ofNumbers, rows);
-    this.ofTexts = marks === "opening" ? this.#ofNumbers : times.endMs.map((endMs, row) => this.#counted(row, endMs));
+    this.ofTexts = marks === "opening" ? this.#ofNumbers : this.#countedAfter(times, 0);
   }
 
   /** When the numbers of a column count, by row. A monthly figure may stand in a table of days, with NaN in between. */
@@ -113,6 +124,14 @@ export class KnownTimes {
     return isDaily && this.#times.spans.has("day") ? undefined : grid;
   }
 
+  /** When each row counts, if it lasts for at least this time. */
+  #countedAfter({ startMs, endMs }: Stamps, leastMs: number): Float64Array {
+    const knownMs = new Float64Array(endMs.length);
+    for (let row = 0; row < knownMs.length; row++)
+      knownMs[row] = this.#counted(row, Math.max(endMs[row], startMs[row] + leastMs));
+    return knownMs;
+  }
+
   #counted(row: number, endMs: number): number {
     const statedMs = this.#table.knownAt?.endMs[row] ?? NaN;
     return (Number.isNaN(statedMs) ? endMs : statedMs) + this.#table.delayMs;
@@ -128,7 +147,7 @@ export class KnownTimes {
     return hasMoved;
   }
 
-  #defer(knownMs: Float64Array, rows: readonly number[], labels: Labels, stretches: readonly Stretch[]): boolean {
+  #defer(knownMs: Float64Array, rows: Rows, labels: Labels, stretches: readonly Stretch[]): boolean {
     const periodic = stretches.flatMap((stretch) => {
       const grid = this.#unlessDays(stretch.grid);
       return grid === undefined ? [] : { ...stretch, grid };
@@ -138,7 +157,8 @@ export class KnownTimes {
     for (const stretch of periodic) endsMs.set(periodEnds(stretch.labels, stretch.grid), stretch.first);
     let hasMoved = false;
     let at = 0;
-    for (const row of rows) {
+    for (let place = 0; place < rows.length; place++) {
+      const row = rows[place];
       at = placeOf(this.#times.startMs[row], labels.startMs, at);
       const countsMs = this.#counted(row, endsMs[at]);
       hasMoved ||= countsMs > knownMs[row];
@@ -160,18 +180,27 @@ function momentText({ spans }: Stamps, whose: string): string {
   return moments.join(" or, where it has one, from ") || `${whose} time`;
 }
 
-function labelsOf(times: Stamps, rows: readonly number[], droppedMs: readonly number[] = []): Labels {
-  const firstRows = rows.filter((row, at) => at === 0 || times.startMs[row] !== times.startMs[rows[at - 1]]);
-  const sorted = new Float64Array(firstRows.map((row) => times.startMs[row])).sort();
-  const dropped = droppedMs.filter((ms) => ms < sorted[0]);
-  const kept = sorted.filter((ms, at) => ms !== sorted[at - 1]);
+function labelsOf(times: Stamps, rows: Rows, droppedMs: readonly number[] = []): Labels {
+  const firstRows = new Int32Array(rows.length);
+  const firstMs = new Float64Array(rows.length);
+  let count = 0;
+  for (let at = 0; at < rows.length; at++) {
+    const ms = times.startMs[rows[at]];
+    if (count > 0 && ms === firstMs[count - 1]) continue;
+    firstRows[count] = rows[at];
+    firstMs[count++] = ms;
+  }
+  const kept = distinctSorted(firstMs.subarray(0, count));
+  const dropped = droppedMs.filter((ms) => ms < kept[0]);
   const startMs = dropped.length === 0 ? kept : Float64Array.from([...dropped, ...kept]);
   const calendar = calendarOf(times.timeZone);
-  const wallMs = startMs.map((ms) => ms + calendar.offsetMs(ms));
-  let at = 0;
-  for (const row of firstRows.filter((each) => Math.abs(times.offsetsMs[each]) > 0)) {
-    at = placeOf(times.startMs[row], startMs, at);
-    wallMs[at] = startMs[at] + times.offsetsMs[row];
+  const wallMs = startMs.slice();
+  for (let at = 0; at < wallMs.length; at++) wallMs[at] += calendar.offsetMs(startMs[at]);
+  for (let first = 0, at = 0; first < count; first++) {
+    const offsetMs = times.offsetsMs[firstRows[first]];
+    if (!(Math.abs(offsetMs) > 0)) continue;
+    at = placeOf(firstMs[first], startMs, at);
+    wallMs[at] = startMs[at] + offsetMs;
   }
   return { startMs, wallMs, timeZone: times.timeZone };
 }
@@ -209,9 +238,6 @@ function asDates(times: Stamps, timeZone: string): Stamps {
 
 /** The median step; 0 without one. */
 function usualStepMs({ startMs }: Labels): number {
-  const steps = startMs
-    .subarray(1)
-    .map((ms, at) => ms - startMs[at])
-    .sort();
+  const steps = inOrder(stepsOf(startMs));
   return steps.at((steps.length - 1) >> 1) ?? 0;
 }

@@ -99,7 +99,7 @@ export function extraTables(sources: readonly BarSource[]): OwnTable[] {
 
 interface Holder extends DatedValues {
   readonly place: string;
-  readonly values: readonly number[];
+  readonly values: Float64Array;
   readonly fault: string | undefined;
 }
 
@@ -121,7 +121,11 @@ function build(source: BarSource, name: string): AsOfColumn {
 
   const column = new AsOfColumn();
   for (const { timeMs, knownMs, values } of holders)
-    column.add({ timeMs, knownMs, values: values.map((value, row) => (knownMs[row] <= cutMs ? value : NaN)) });
+    column.add({
+      timeMs,
+      knownMs,
+      values: cutMs === Infinity ? values : values.map((value, row) => (knownMs[row] <= cutMs ? value : NaN)),
+    });
   return column;
 }
 
@@ -132,7 +136,11 @@ function ofTable(table: OwnTable, name: string, { symbol, formerly = [] }: BarSo
   const lists = [EVERY_MARKET, ...formerly, symbol].map((each) => table.markets.get(marketKey(each))?.rows ?? []);
   // `flatMap` would copy them one by one.
   const rows = lists.reduce((all, list) => all.concat(list));
-  const picked = (all: Float64Array): number[] => rows.map((row) => all[row]);
+  const picked = (all: Float64Array): Float64Array => {
+    const some = new Float64Array(rows.length);
+    for (let at = 0; at < rows.length; at++) some[at] = all[rows[at]];
+    return some;
+  };
   const times = { timeMs: picked(table.timeMs), knownMs: picked(column.knownMs) };
   return [{ place: table.place, ...times, values: picked(column.values), fault: column.fault }];
 }
@@ -147,6 +155,6 @@ function ofCandles({ facts, spool, further }: BarSource, name: string, field?: "
     const closeMs = Math.min(timeMs[row] + facts.intervalMs, timeMs.at(row + 1) ?? Infinity);
     return statedMs > closeMs ? statedMs : closeMs;
   });
-  const values = furtherValues(further, blocksOf(spool), () => name, field);
+  const values = new Float64Array(furtherValues(further, blocksOf(spool), () => name, field));
   return [{ place: first.head.place, timeMs, knownMs, values, fault: furtherFault(further, name) }];
 }

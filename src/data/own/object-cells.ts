@@ -4,7 +4,7 @@ import { excerpt } from "../../store/import/quarantine.ts";
 import { PLAIN_DIALECT } from "../formats/table-reader.ts";
 import { cellOf, lineText, type OpenTable } from "./cells.ts";
 import { rolesOf } from "./column-roles.ts";
-import { isStampLike } from "./stamps.ts";
+import { isStampLike } from "./stamp-text.ts";
 import { checkTableSize, jsonRowsAtLeast, ROWS_MAX } from "./table-limits.ts";
 import type { TableHead } from "./table-types.ts";
 

@@ -3,15 +3,15 @@ import { statSync } from "node:fs";
 import { UserError } from "../../core/errors.ts";
 import { fileSource, inspectInput, isText } from "../../store/import/input-file.ts";
 import type { TextSource } from "../../store/import/line-reader.ts";
+import type { BarOptions } from "../bar-types.ts";
 import { WORKBOOK } from "../folders/folder-choice.ts";
-import type { OpenTable } from "./cells.ts";
 import { readObjectCells } from "./object-cells.ts";
 import { OwnTableBuilder, type OwnTableOptions } from "./own-table.ts";
-import { NoTable, readTextCells } from "./text-cells.ts";
+import { NoTable, readTextCells, type TextOptions } from "./text-cells.ts";
 import type { OwnTable } from "./table-types.ts";
 import { DECIMAL_MARKS } from "../formats/field-text.ts";
 
-export interface OwnFileOptions extends OwnTableOptions {
+export interface OwnFileOptions extends OwnTableOptions, Pick<BarOptions, "onProgress"> {
   /** Whether another program may be writing the file. A last line without its end then waits, and the file may be empty. */
   readonly isFollowed?: boolean | undefined;
 }
@@ -28,17 +28,17 @@ export async function readOwnData(
   source: string | { readonly place: string; readonly data: unknown },
   options: OwnFileOptions = {},
 ): Promise<OwnTables> {
-  const { isFollowed = false } = options;
+  const { isFollowed = false, onProgress } = options;
   const builders: OwnTableBuilder[] = [];
-  const open: OpenTable = (head) => {
+  const open: TextOptions["open"] = (head) => {
     const decimalMark = head.dialect.decimalMark ?? (options.decimalMark && DECIMAL_MARKS[options.decimalMark]);
     const builder = new OwnTableBuilder({ ...head, dialect: { ...head.dialect, decimalMark } });
     builders.push(builder);
-    return builder.add;
+    return builder;
   };
   let skipped: string[] = [];
-  if (typeof source === "string") skipped = await readFileCells(source, open, isFollowed);
-  else readObjectCells(source.data, source.place, open);
+  if (typeof source === "string") skipped = await readFileCells(source, { open, isFollowed, onProgress });
+  else readObjectCells(source.data, source.place, (head) => open(head).add);
 
   const tables = builders.map((builder) => builder.finish(options));
   if (tables.length === 0 && skipped.length > 0) throw new UserError(skipped[0]);
@@ -48,7 +48,8 @@ export async function readOwnData(
 }
 
 /** @returns why sheets or entries were passed over */
-async function readFileCells(path: string, open: OpenTable, isFollowed: boolean): Promise<string[]> {
+async function readFileCells(path: string, options: TextOptions): Promise<string[]> {
+  const { open, isFollowed } = options;
   const stat = statSync(path, { throwIfNoEntry: false });
   // Opening a pipe would wait for its writer.
   if (stat?.isFile() === false) throw new UserError(`${path}: is no file`);
@@ -59,21 +60,22 @@ async function readFileCells(path: string, open: OpenTable, isFollowed: boolean)
     if (WORKBOOK.test(file.name))
       return readParts(
         await (await import("../formats/read-workbook.ts")).sheetsOf(path, { writesMidnight: true }),
-        open,
+        options,
       );
     const { withInputs } = await import("../../store/import/open-inputs.ts");
-    return withInputs([path], (entries) => readParts(entries, open));
+    return withInputs([path], (entries) => readParts(entries, options));
   }
-  if (isText(file)) await readTextCells(fileSource(file), open, isFollowed && file.packing === "plain");
-  else await (await import("./binary-cells.ts")).readBinaryCells(file, open);
+  if (isText(file))
+    await readTextCells(fileSource(file), { ...options, isFollowed: isFollowed && file.packing === "plain" });
+  else await (await import("./binary-cells.ts")).readBinaryCells(file, (head) => open(head).add);
   return [];
 }
 
-async function readParts(parts: readonly TextSource[], open: OpenTable): Promise<string[]> {
+async function readParts(parts: readonly TextSource[], options: TextOptions): Promise<string[]> {
   const skipped: string[] = [];
   for (const part of parts) {
     try {
-      await readTextCells(part, open, false);
+      await readTextCells(part, { ...options, isFollowed: false });
     } catch (error) {
       if (!(error instanceof NoTable)) throw error;
       skipped.push(error.message);

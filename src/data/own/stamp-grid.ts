@@ -169,12 +169,30 @@ function monthsAfter(wallMs: number, months: number): number {
 }
 
 export function stepsOf(sorted: Float64Array): Float64Array {
-  return sorted.subarray(1).map((value, at) => value - sorted[at]);
+  const steps = sorted.slice(1);
+  for (let at = 0; at < steps.length; at++) steps[at] -= sorted[at];
+  return steps;
+}
+
+/** Each of the values once, in order. */
+export function distinctSorted(values: Float64Array): Float64Array {
+  const sorted = inOrder(values);
+  const distinct = new Float64Array(sorted.length);
+  let count = 0;
+  for (let at = 0; at < sorted.length; at++)
+    if (at === 0 || sorted[at] !== sorted[at - 1]) distinct[count++] = sorted[at];
+  return distinct.subarray(0, count);
+}
+
+/** The values themselves if they are in order already, as most are. */
+export function inOrder(values: Float64Array): Float64Array {
+  for (let at = 1; at < values.length; at++) if (!(values[at - 1] <= values[at])) return values.toSorted();
+  return values;
 }
 
 /** Of values that are equally common, the least. */
 function commonestOf(values: Float64Array): [value: number, count: number] {
-  const sorted = values.toSorted();
+  const sorted = inOrder(values);
   let best: [number, number] = [0, 0];
   for (let first = 0, end = 1; end <= sorted.length; end++) {
     if (sorted[end] === sorted[first]) continue;

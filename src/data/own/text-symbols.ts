@@ -1,6 +1,7 @@
 import { EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
 import { type Cell, cellOf } from "./cells.ts";
+import type { LineFields } from "./line-fields.ts";
 import { holdsText } from "./table-texts.ts";
 import type { MarketRows, OwnTable, TextSymbols } from "./table-types.ts";
 
@@ -28,10 +29,20 @@ export class TextSymbolsBuilder {
     for (const { at, cells } of this.#candidates) {
       const value = values?.[at];
       const cell = Array.isArray(value) ? `[${value.map((each) => cellOf(each)).join()}]` : (row[at] ?? "");
-      const known = this.#distinct.get(cell);
-      if (known === undefined) this.#distinct.set(cell, cell);
-      cells.push(known ?? cell);
+      cells.push(this.#shared(cell));
     }
+  }
+
+  /** @param symbol the field of the column that names the markets of numbers, if there is one */
+  addFields(fields: LineFields, symbol: string): void {
+    for (const { at, cells } of this.#candidates)
+      cells.push(this.#shared(this.#hasSymbolColumn ? symbol : fields.name(at)));
+  }
+
+  #shared(cell: Cell): Cell {
+    const known = this.#distinct.get(cell);
+    if (known === undefined) this.#distinct.set(cell, cell);
+    return known ?? cell;
   }
 
   /** @returns undefined where texts have the markets of numbers */

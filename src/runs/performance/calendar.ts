@@ -88,7 +88,8 @@ export function dateOfDay(dayNumber: number): string {
 function offsetsIn(timeZone: string): DayRules["offsetMs"] {
   let offsets = offsetsByZone.get(timeZone);
   if (offsets === undefined) {
-    offsets = rememberedOffsets(timeZone);
+    // The first use of Intl takes longer than reading a year of candles.
+    offsets = timeZone === "UTC" ? (): number => 0 : rememberedOffsets(timeZone);
     offsetsByZone.set(timeZone, offsets);
   }
   return offsets;

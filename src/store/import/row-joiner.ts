@@ -81,20 +81,22 @@ export function withRowsJoined(lines: readonly string[], dialect: Separated): st
   return joined;
 }
 
-/** The row that begins at an index of lines in memory. @returns undefined if its quotation is not closed */
-export function rowAt(
-  lines: readonly string[],
-  first: number,
+/** The row that begins with a line, and takes as many of the later ones as it needs. @returns undefined if its quotation is not closed */
+export function rowFrom(
+  first: string,
+  later: Iterable<string>,
   dialect: Separated,
-): { readonly fields: string[]; readonly last: number } | undefined {
-  const row = splitRow(lines[first], dialect);
-  if (row.quotes !== "open") return { fields: row.fields, last: first };
-  for (let last = first + 1; last < lines.length; last++) {
-    const quotes = quotesAfter(lines[last], dialect);
+): { readonly fields: string[]; readonly laterLines: number } | undefined {
+  const row = splitRow(first, dialect);
+  if (row.quotes !== "open") return { fields: row.fields, laterLines: 0 };
+  const lines = [first];
+  for (const line of later) {
+    lines.push(line);
+    const quotes = quotesAfter(line, dialect);
     if (quotes === "stray") return undefined;
     if (quotes === "open") continue;
-    const text = lines.slice(first, last + 1).join("\n");
-    return { fields: splitRow(text.replaceAll("\r\n", "\n"), dialect).fields, last };
+    const { fields } = splitRow(lines.join("\n").replaceAll("\r\n", "\n"), dialect);
+    return { fields, laterLines: lines.length - 1 };
   }
   return undefined;
 }
