@@ -33,7 +33,7 @@ for (const strategy of STRATEGIES) {
 }
 
 async function realMonths(strategy: string, year: number): Promise<readonly Span[]> {
-  await using lanes = new Lanes(await workersFor(strategy, { fromMs: Date.UTC(year), toMs: Date.UTC(year + 1) }));
+  await using lanes = new Lanes(await workersFor(strategy, { fromMs: Date.UTC(year), toMs: Date.UTC(year + 1) }), 1);
   const answer = await lanes.all[0].run({ parameters: {}, seed: 1, probe: {} });
   if ("failure" in answer) throw new Error(answer.failure);
   return answer.probed?.months ?? [];

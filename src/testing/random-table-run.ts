@@ -83,7 +83,8 @@ export function randomTableRun(seed: number): TableRun {
   const table = {
     terms: { ...randomTerms(dice, intervalMs), ...corner?.terms },
     warmUp: dice.among([0, 0, 5, 40]),
-    signalsOf: (candles: Candles): SignalTable => randomSignals(new Dice(seed, "signals"), candles),
+    signalsOf: (candles: Candles, parameters: unknown): SignalTable =>
+      randomSignals(new Dice(seed, `signals${Object.keys(parameters as object).join()}`), candles),
   };
   return { task: { parameters: {}, seed, fromMs }, shared, agent: tableAgent(table) };
 }

@@ -1,5 +1,5 @@
 // The Python processes of a table's sweep, and the check of its winner.
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -66,9 +66,8 @@ function isRunning(id: string): boolean {
 test("each thread imports the file and gets the candles once, and a failure spoils no other variant", async () => {
   const one = await run("sweep momentum.py --vary lag=1..120 --workers 1 --no-cache");
   expect(one.json.shortCut).toEqual({ taken: 118, whole: 2, reasons: { "a spot check": 2 } });
-  // The command's own thread reads the file's `bars`.
-  expect(one.imports).toHaveLength(2);
-  expect(new Set(one.candles)).toEqual(new Set([one.imports[1]]));
+  expect(one.imports).toHaveLength(1);
+  expect(new Set(one.candles)).toEqual(new Set(one.imports));
   expect(one.candles.length).toBeLessThan(5);
 
   const two = await run("sweep momentum.py --vary lag=1..120 --workers 2 --no-cache --set fails_at=70");
@@ -77,6 +76,59 @@ test("each thread imports the file and gets the candles once, and a failure spoi
   expect(two.json.variants).toEqual(one.json.variants.filter(({ parameters }) => parameters["lag"] !== 70));
   expect(two.imports.length).toBeLessThanOrEqual(4);
   await expect.poll(() => [...one.imports, ...two.imports].filter(isRunning)).toEqual([]);
+});
+
+place.write(
+  "kinds.py",
+  `import os, time
+from tradeswarm import TableStrategy
+
+class Kinds(TableStrategy):
+    size = {"qty": 1}
+
+    def __init__(self, lag=5):
+        if lag == 9:
+            raise ValueError("not made")
+        self.lag = lag
+        if lag == 13:
+            self.size = {"qty": -1}
+
+    def signals(self, candles):
+        if self.lag == 21:
+            os._exit(3)
+        if self.lag == 28 and os.path.exists("hangs"):
+            open("hanging", "w").close()
+            time.sleep(600)
+        rises = candles.close > candles.close.shift(self.lag)
+        return {"enter_long": rises, "exit_long": ~rises, "stop_price": candles.close - self.lag, "enter_tag": f"lag {self.lag}"}
+`,
+);
+
+test("with prices and tags, each variant gets its own table, whatever becomes of its neighbours", async () => {
+  const { json } = await run("sweep kinds.py --vary lag=1..30 --workers 1 --no-cache");
+  expect(json.failures.map(({ parameters, failure }) => [parameters["lag"], failure])).toEqual([
+    [9, expect.stringContaining("not made")],
+    [13, expect.stringContaining("size.qty")],
+    [21, expect.stringContaining("ended with code 3")],
+  ]);
+  for (const lag of [8, 12, 14, 20, 23]) {
+    const alone = await run(`backtest kinds.py --no-check --set lag=${lag}`);
+    const { performance } = json.variants.find(({ parameters }) => parameters["lag"] === lag) ?? {};
+    expect(alone.json).toMatchObject({ performance });
+  }
+});
+
+test("Ctrl-C ends the wait for a table, keeps the finished variants, and leaves no file behind", async () => {
+  const own = new Workplace({ within: place });
+  mkdirSync((own.env["TMPDIR"] = own.file("tmp")));
+  own.write("hangs", "");
+  const args = ["sweep", "../kinds.py", "--vary", "lag=22..40", "--data", "../ACME.csv", "--workers", "1"];
+  const started = own.start(...args);
+  await expect.poll(() => readdirSync(own.path), { timeout: 60_000 }).toContain("hanging");
+  started.child.kill("SIGINT");
+  expect((await started.ended).code).toBe(130);
+  expect(readdirSync(own.file("tmp")).filter((name) => name.includes("table"))).toEqual([]);
+  expect((await own.json(...args.with(3, "lag=22..24")))["cached"]).toBe(3);
 });
 
 test("no process of the file outlasts a program's sweep", async () => {
@@ -95,7 +147,7 @@ test.each(["backtest --no-check --luck 6 --all-histories", "stress --histories 2
   "%s imports the file once in each thread",
   async (command) => {
     const { imports } = await run(`${command} momentum.py`);
-    expect(imports.length).toBeGreaterThan(1);
+    expect(imports.length).toBeGreaterThan(0);
     expect(imports.length).toBeLessThanOrEqual(2 + Math.min(20, availableParallelism()));
   },
 );

@@ -8,7 +8,7 @@ import { Calendar } from "../../runs/performance/calendar.ts";
 import { runningOwner } from "../../runs/watchdog/watched-call.ts";
 import { unixMs } from "../../data/formats/field-text.ts";
 import { PYTHON_FILES } from "../../runs/python/awaited-python.ts";
-import { SCRATCH_PREFIX } from "../../runs/python/python-tables.ts";
+import { SCRATCH_PREFIX } from "../../runs/python/posted-requests.ts";
 import { holdsSeries } from "./unseen-data.ts";
 
 const TABLE_NAME = /\.(?:csv|tsv|txt|json|ndjson|jsonl)(?:\.gz)?$/i;

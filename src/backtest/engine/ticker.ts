@@ -107,7 +107,12 @@ export class Ticker {
 
   /** Whether it has no orders, and only a long pause would wake it. */
   get sleepsAtAnyPrice(): boolean {
-    return !this.mayTrade && this.#wakeMs === Infinity && this.#lowPrice === -Infinity && this.#highPrice === Infinity;
+    return this.sleepsBetween(-Infinity, Infinity);
+  }
+
+  /** The same, as long as the price stays between these. */
+  sleepsBetween(lowPrice: number, highPrice: number): boolean {
+    return !this.mayTrade && this.#wakeMs === Infinity && this.#lowPrice <= lowPrice && this.#highPrice >= highPrice;
   }
 
   /** Has the venue take the next row. Call it after any change to the market's orders or position. */

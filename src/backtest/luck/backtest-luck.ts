@@ -38,7 +38,7 @@ export async function withLuck<Checked extends CheckedBacktest>(
 ): Promise<Checked> {
   const { record } = checked;
   const { seed } = workers.inputs.settings;
-  await using lanes = new Lanes(workers);
+  await using lanes = new Lanes(workers, histories);
   const real = openInputs(workers.inputs);
   const watch = new ShortCutWatch();
   let done = 0;

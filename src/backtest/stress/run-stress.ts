@@ -86,7 +86,7 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
   const { seed } = inputs.settings;
   const plain = { parameters: {}, seed };
   beginJob(factsOf(inputs));
-  await using lanes = new Lanes(plan);
+  await using lanes = new Lanes(plan, runsAtMost(plan));
   const first = await lanes.all[0].run({ ...plain, needsRecord: true, probe: { findsLargest: true } });
   if ("failure" in first) throw new UserError(first.failure);
   const { record, probed: real } = first;

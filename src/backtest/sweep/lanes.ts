@@ -1,14 +1,25 @@
+import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { keepTables } from "../../runs/python/kept-tables.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
-import { SweepThread } from "./sweep-thread.ts";
+import { RUNS_PER_WORKER, SweepThread } from "./sweep-thread.ts";
+import { ThreadPayoff } from "./thread-payoff.ts";
 import type { AskModel } from "../model-calls/answers.ts";
 
-/** A batch should take about this long. Its runs show as progress, and reach the cache, only at its end. */
+/** A batch should take about this long. On a thread, its runs show as progress, and reach the cache, only at its end. */
 const BATCH_MS = 200;
-const BATCH_RUNS_MAX = 32;
+const BATCH_RUNS_MAX = 64;
+/** A job in TypeScript that plays more bars than this, in all its runs, takes seconds even with the simplest strategy. */
+const SMALL_JOB_BARS_MAX = 10_000_000;
 
-/** Where a backtest runs: on a thread or on another machine. Only a sweep asks about warm-ups. */
-export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "runBatch" | "askWarmUp" | "close">>;
+/** Something that takes work. */
+interface Place {
+  /** Set if it must wait for this before it does. */
+  readonly opened?: Promise<void> | undefined;
+}
+
+/** Where a backtest runs: on this thread, on another, or on another machine. Only a sweep asks about warm-ups. */
+export type Lane = Place & Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "runBatch" | "askWarmUp">>;
+export type LocalLane = Pick<SweepThread, "run" | "runBatch" | "askWarmUp">;
 
 /** Who runs a command's many backtests. */
 export interface Workers {
@@ -16,6 +27,8 @@ export interface Workers {
   readonly workers: number;
   /** Replaces the threads, and gets `workers` tasks at a time. */
   readonly remote?: Lane | undefined;
+  /** Runs on this thread until other threads pay. Without it, the first of those does. */
+  readonly here?: LocalLane | undefined;
   readonly askModel?: AskModel | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;
@@ -23,17 +36,25 @@ export interface Workers {
   readonly onDeclared?: (done: number, total: number) => void;
 }
 
+/** The lanes of one job. The first works alone until its runs show that the others will pay. */
 export class Lanes implements AsyncDisposable {
   readonly all: readonly Lane[];
+  readonly #threads: readonly SweepThread[];
   readonly #onProgress: Workers["onProgress"];
   readonly #closing = new AbortController();
   /** For the lanes that run on this thread. */
   readonly #keptTables = keepTables();
 
-  constructor({ inputs, workers, remote, signal, onProgress, askModel }: Workers) {
+  /** @param runs how many the job has, at most */
+  constructor(given: Workers, runs: number) {
+    const { inputs, workers, remote, here, signal, onProgress, askModel } = given;
     const ended = AbortSignal.any([this.#closing.signal, signal ?? this.#closing.signal]);
-    this.all = Array.from({ length: workers }, () => remote ?? new SweepThread(inputs, ended, workers, askModel));
+    const length = remote === undefined ? workers : 0;
+    this.#threads = Array.from({ length }, () => new SweepThread(inputs, ended, workers, askModel));
     this.#onProgress = onProgress;
+    if (remote !== undefined) this.all = Array.from({ length: workers }, () => remote);
+    else if (needsThreads(given, runs)) this.all = this.#threads;
+    else this.all = openedOnDemand(here ?? this.#threads[0], this.#threads, new ThreadPayoff(runs, workers));
   }
 
   /** @param keep takes what is needed of each answer, so that the rest can be freed */
@@ -49,8 +70,48 @@ export class Lanes implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing.abort();
     this.#keptTables[Symbol.dispose]();
-    await Promise.all(this.all.map(async (lane) => lane.close?.()));
+    await Promise.all(this.#threads.map((thread) => thread.close()));
   }
+}
+
+/** Whether that is plain before the first run. Advisers mostly wait, and only a thread's end frees the copies of a script. */
+function needsThreads({ inputs, askModel }: Workers, runs: number): boolean {
+  if (askModel !== undefined) return true;
+  if (isPythonFile(inputs.agentPath ?? "")) return false;
+  const bars = [inputs.bars, ...(inputs.others ?? [])].reduce((sum, { facts }) => sum + facts.count, 0);
+  return runs > RUNS_PER_WORKER || runs * bars > SMALL_JOB_BARS_MAX;
+}
+
+/** @param first does all the work until the threads pay, and then leaves it to them */
+function openedOnDemand(first: LocalLane, threads: readonly LocalLane[], payoff: ThreadPayoff): Lane[] {
+  const opening = Promise.withResolvers<void>();
+  let leader = first;
+  const onRuns = (count: number): void => {
+    if (!payoff.paysAfter(count)) return;
+    leader = threads[0];
+    opening.resolve();
+  };
+  const timed: LocalLane = {
+    run: async (task) => {
+      payoff.begin();
+      const answer = await leader.run(task);
+      onRuns(1);
+      return answer;
+    },
+    runBatch: async (tasks, onAnswer) => {
+      payoff.begin();
+      await leader.runBatch(tasks, onAnswer);
+      onRuns(tasks.length);
+    },
+    askWarmUp: (task) => leader.askWarmUp(task),
+  };
+  const waiting = threads.slice(1).map((thread): Lane => ({
+    opened: opening.promise,
+    run: (task) => thread.run(task),
+    runBatch: (tasks, onAnswer) => thread.runBatch(tasks, onAnswer),
+    askWarmUp: (task) => thread.askWarmUp(task),
+  }));
+  return [timed, ...waiting];
 }
 
 /** Like `inParallel`, but a lane whose work is quick takes more items at a time, while `mayBatch` says so. */
@@ -61,33 +122,42 @@ export async function inBatches<Item, Result>(
 ): Promise<Result[]> {
   const results = new Array<Result>(items.length);
   let next = 0;
-  await Promise.all(
-    lanes.map(async (lane) => {
-      for (let size = 1; next < items.length;) {
-        const [first, startMs] = [next, performance.now()];
-        next += size;
-        const done = await work(items.slice(first, next), lane);
-        for (const [at, result] of done.entries()) results[first + at] = result;
-        const fitting = Math.floor((size * BATCH_MS) / (performance.now() - startMs));
-        size = lane.runBatch !== undefined && mayBatch() ? Math.max(1, Math.min(fitting, 2 * size, BATCH_RUNS_MAX)) : 1;
-      }
-    }),
-  );
+  await onceOpened(lanes, async (lane) => {
+    for (let size = 1; next < items.length;) {
+      const [first, startMs] = [next, performance.now()];
+      next += size;
+      const done = await work(items.slice(first, next), lane);
+      for (const [at, result] of done.entries()) results[first + at] = result;
+      const fitting = Math.floor((size * BATCH_MS) / (performance.now() - startMs));
+      size = lane.runBatch !== undefined && mayBatch() ? Math.max(1, Math.min(fitting, 2 * size, BATCH_RUNS_MAX)) : 1;
+    }
+  });
   return results;
 }
 
 /** Each lane takes the next item once it is free. The results have the items' order. */
-export async function inParallel<Place, Item, Result>(
-  lanes: readonly Place[],
+export async function inParallel<Taker extends Place, Item, Result>(
+  lanes: readonly Taker[],
   items: readonly Item[],
-  work: (item: Item, lane: Place) => Promise<Result>,
+  work: (item: Item, lane: Taker) => Promise<Result>,
 ): Promise<Result[]> {
   const results = new Array<Result>(items.length);
   const queue = items.entries();
-  await Promise.all(
-    lanes.map(async (lane) => {
-      for (const [i, item] of queue) results[i] = await work(item, lane);
-    }),
-  );
+  await onceOpened(lanes, async (lane) => {
+    for (const [i, item] of queue) results[i] = await work(item, lane);
+  });
   return results;
+}
+
+/** @param takeAll works until nothing is left. So a lane that is still closed when the first has ended finds nothing to do. */
+async function onceOpened<Taker extends Place>(
+  [first, ...others]: readonly Taker[],
+  takeAll: (lane: Taker) => Promise<void>,
+): Promise<void> {
+  const ofFirst = takeAll(first);
+  const ofOthers = others.map(async (lane) => {
+    await Promise.race([ofFirst, lane.opened]);
+    await takeAll(lane);
+  });
+  await Promise.all([ofFirst, ...ofOthers]);
 }

@@ -60,7 +60,7 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   beginJob(series);
   const spanMs = Math.max(...series.map(({ lastMs }) => lastMs)) - Math.min(...series.map(({ firstMs }) => firstMs));
   if (spanMs < (plan.walkForward?.trainDays ?? 0) * DAY_MS) throw tooShort(plan);
-  await using lanes = new Lanes(plan);
+  await using lanes = new Lanes(plan, runsOfSearch(plan) * (1 + (plan.luck ?? 0)));
   const watch = new ShortCutWatch();
   const sweep = await watch.runSoundly(() => sweepWith(plan, { lanes: lanes.all, watch }));
   return { ...sweep, hasShortCutFault: watch.hasFault };
@@ -132,6 +132,11 @@ async function walkForwardOf(
   return joinFolds(choices, plan.walkForward, costRateOf(records[0], plan.inputs.settings), series);
 }
 
+/** The lanes that search one history together. */
+interface Team extends Pick<Lane, "opened"> {
+  readonly own: readonly Lane[];
+}
+
 /** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
 function luckOf(sweep: Sweep, histories: number, { lanes, watch }: Crew): Promise<Luck> {
   const { plan, objective, start, best } = sweep;
@@ -139,14 +144,15 @@ function luckOf(sweep: Sweep, histories: number, { lanes, watch }: Crew): Promis
   const total = histories * sweep.runs;
   let done = 0;
   const onProgress = (): void => plan.onProgress?.(Math.min(++done, total), total);
-  const searchOn = async (history: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> => {
+  const searchOn = async (history: HistoryRecipe, { own }: Team): Promise<LuckOutcome> => {
     const runner = new SweepRunner({ ...plan, onProgress }, { lanes: own, watch }, { history, start, objective });
     await runner.search();
     if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
     return achievedBy(runner.ranked[0], await walkForwardOf(plan, runner, () => otherHistory(real, history)));
   };
   // A thread that stays with one history makes it, and its indicators, only once.
-  const teamsFor = (count: number): Lane[][] => [...Map.groupBy(lanes, (_, at) => at % count).values()];
+  const teamsFor = (count: number): Team[] =>
+    Array.from(Map.groupBy(lanes, (_, at) => at % count).values(), (own) => ({ own, opened: own[0].opened }));
   const log = trialLogOf(best, { ...plan.inputs, runs: plan.runs });
   const repeated = sweep.variants.map(({ runs }) => runs[0].trial);
   return testLuck({

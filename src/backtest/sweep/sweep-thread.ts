@@ -33,7 +33,7 @@ import type { AskModel } from "../model-calls/answers.ts";
 const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
 const LOOK_MS = 100;
 /** Each run may import the agent anew, and a thread can never free a module. */
-const RUNS_PER_WORKER = 1_000;
+export const RUNS_PER_WORKER = 1_000;
 const LOSSES_IN_A_ROW_MAX = 3;
 const MIB = 2 ** 20;
 /** What a strategy may take beyond the job's own needs: of a thread's heap, and again of buffers during one run. */
@@ -76,14 +76,16 @@ export class SweepThread {
     return this.#ask(task);
   }
 
-  /** For runs that take hardly longer than a message. @throws {UserError} as `run` does */
-  async runBatch(tasks: RunTask[]): Promise<RunAnswer[]> {
+  /**
+   * For quick runs of a table, which differ only in their parameters and seeds.
+   * @param onAnswer gets their answers in their order
+   * @throws {UserError} as `run` does
+   */
+  async runBatch(tasks: RunTask[], onAnswer: (answer: RunAnswer) => void): Promise<void> {
     const answered = await this.#ask<RunAnswer[]>(tasks);
-    if (Array.isArray(answered)) return answered;
+    if (Array.isArray(answered)) for (const answer of answered) onAnswer(answer);
     // One of them has cost the thread, and only that one may fail for it.
-    const answers: RunAnswer[] = [];
-    for (const task of tasks) answers.push(await this.run(task));
-    return answers;
+    else for (const task of tasks) onAnswer(await this.run(task));
   }
 
   /** @throws {UserError} as `run` does */

@@ -1,10 +1,10 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
-import { type AgentModule, loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
 import { keepTables } from "../../runs/python/kept-tables.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
-import { openInputs, runVariant } from "./run-variant.ts";
+import { agentLoader } from "./agent-loader.ts";
+import { openInputs, runVariant, withFollowing } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { answerWarmUp, isWarmUpTask, type WarmUpAnswer, type WarmUpTask } from "./warm-up-tasks.ts";
 import { askThrough } from "../advice/model-channel.ts";
@@ -32,7 +32,7 @@ const shared = { ...openInputs(inputs), askModel: modelPort && askThrough(modelP
 keepTables();
 // What an agent logs would be repeated for every run.
 for (const stream of [process.stdout, process.stderr]) stream.write = (): boolean => true;
-const load = (): Promise<AgentModule> => loadFreshModule(agentPath);
+const load = agentLoader(agentPath);
 parentPort?.on("message", (task: WorkerTask) => {
   if (Array.isArray(task)) void runBatch(task);
   else if (isWarmUpTask(task)) void answerWarmUp(task, shared, load).then((answer) => parentPort?.postMessage(answer));
@@ -41,7 +41,7 @@ parentPort?.on("message", (task: WorkerTask) => {
 
 async function runBatch(tasks: readonly RunTask[]): Promise<void> {
   const answers: RunAnswer[] = [];
-  for (const task of tasks) answers.push(await runVariant(task, shared, load));
+  for (const task of withFollowing(tasks)) answers.push(await runVariant(task, shared, load));
   parentPort?.postMessage(answers, []);
 }
 

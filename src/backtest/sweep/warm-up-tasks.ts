@@ -2,6 +2,7 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
+import { type Interruption, playInterruptibly } from "../engine/interruption.ts";
 import { closeProcesses } from "../host/close-processes.ts";
 import { declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../engine/warm-up-probe.ts";
 import { beginVariant, type Failure, failureOf, type RunTask, type SharedOptions } from "./run-variant.ts";
@@ -22,18 +23,12 @@ export async function answerWarmUp(
   task: WarmUpTask,
   shared: SharedOptions,
   load: () => Promise<{ readonly create: AgentFactory<never> }>,
+  interruption?: Interruption,
 ): Promise<WarmUpAnswer> {
-  const { seed, fromMs } = task;
   try {
     const { create: agent } = await load();
     try {
-      if ("startOf" in task)
-        return probeStart({ ...beginVariant({ parameters: task.startOf, seed, fromMs }, shared), agent });
-      const needsOf = (parameters: RunTask["parameters"]): WarmUpNeeds =>
-        declaredNeeds({ ...beginVariant({ parameters, seed }, shared), agent });
-      // A table states its warm-up in its class, for all variants.
-      const ofTable = remoteOf(agent)?.tables() && needsOf(task.needsOf[0]);
-      return { needs: task.needsOf.map((parameters) => ofTable ?? needsOf(parameters)) };
+      return await playInterruptibly(interruption, agent, () => warmUpOf(task, shared, agent));
     } finally {
       closeProcesses(agent);
     }
@@ -41,4 +36,15 @@ export async function answerWarmUp(
     if (error instanceof UserError) return failureOf(error);
     throw error;
   }
+}
+
+function warmUpOf(task: WarmUpTask, shared: SharedOptions, agent: AgentFactory<never>): WarmUpSummary {
+  const { seed, fromMs } = task;
+  if ("startOf" in task)
+    return probeStart({ ...beginVariant({ parameters: task.startOf, seed, fromMs }, shared), agent });
+  const needsOf = (parameters: RunTask["parameters"]): WarmUpNeeds =>
+    declaredNeeds({ ...beginVariant({ parameters, seed }, shared), agent });
+  // A table states its warm-up in its class, for all variants.
+  const ofTable = remoteOf(agent)?.tables() && needsOf(task.needsOf[0]);
+  return { needs: task.needsOf.map((parameters) => ofTable ?? needsOf(parameters)) };
 }

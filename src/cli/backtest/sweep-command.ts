@@ -25,7 +25,9 @@ import { luckLines, withoutLuck } from "./luck-text.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { withWorkers } from "./with-workers.ts";
-import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
+import { HAS_SUPERVISOR } from "../../runs/watchdog/culprits.ts";
+import { Handover } from "../../runs/watchdog/handover.ts";
+import { isFromPython, outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA } from "../../backtest/inputs/extra-data.ts";
 import { WORST_PRICES } from "../../backtest/portfolio/margin-breach.ts";
 import { DataNotices } from "./data-notices.ts";
@@ -100,7 +102,7 @@ export async function sweepCommand(
   const plan = { ...options, space, search, trials: options.trials ?? 100 };
   checkRequest(options, { file, inputs, runs: runsOfSearch(plan), option: CONFIRM_COST });
   try {
-    const job = { sources: withBook, inputs, settings, bar };
+    const job = { sources: withBook, inputs, settings, bar, needsShield: !maySurviveCrash(options) };
     const searched = await withWorkers(job, options, (workers) => runSweep({ ...plan, ...workers }));
     const sweep = judgeSweep(searched, outsideTests);
     notices.notes(sweep.best.findings);
@@ -119,6 +121,17 @@ export async function sweepCommand(
     terminal.log("interrupted: finished runs are cached, so the same command resumes");
     return ExitCode.interrupted;
   }
+}
+
+/**
+ * A variant that blocks or crashes the main thread must not end the sweep. The supervisor then starts it once more, if it finds
+ * a handover. A notebook's engine cannot be started again in the middle of a call.
+ */
+function maySurviveCrash(options: PythonFlags): boolean {
+  const handover = new Handover<true>("sweep on the main thread");
+  if (!HAS_SUPERVISOR || isFromPython(options) || handover.inherited.length > 0) return false;
+  handover.add(true);
+  return true;
 }
 
 function backtestOfBest({ variants, start }: JudgedSweep, args: readonly string[]): string {

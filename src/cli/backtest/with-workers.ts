@@ -1,5 +1,11 @@
 import { closeProcesses } from "../../backtest/host/close-processes.ts";
 import { availableParallelism } from "node:os";
+import { resolve } from "node:path";
+import { Interrupted } from "../../backtest/engine/interruption.ts";
+import { hereLane } from "../../backtest/sweep/here-lane.ts";
+import { keepTables } from "../../runs/python/kept-tables.ts";
+import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { CtrlC } from "./ctrl-c.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { BacktestInputs, BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
@@ -21,11 +27,13 @@ interface Job {
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   readonly bar: ProgressBar;
+  /** Whether a script must run on other threads alone. Python has its own process, and so can never take this one down. */
+  readonly needsShield?: boolean;
 }
 
 /** Lends the threads of this machine, or the workers of `--queue`. @throws {UserError} also at Ctrl-C */
 export async function withWorkers<Result>(
-  { sources, inputs, settings, bar }: Job,
+  { sources, inputs, settings, bar, needsShield = false }: Job,
   flags: WorkerFlags,
   work: (workers: Workers) => Promise<Result>,
 ): Promise<Result> {
@@ -33,6 +41,7 @@ export async function withWorkers<Result>(
   if (flags.workers !== undefined && queueUrl !== undefined)
     throw new UserError("with --queue, give --workers to tradeswarm worker");
   const { signal, release } = onInterrupt();
+  using interruption = new CtrlC();
   try {
     await using fleet =
       queueUrl === undefined
@@ -42,8 +51,15 @@ export async function withWorkers<Result>(
             (await import("../../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),
             { ...flags, bar, signal },
           );
+    const agentPath = resolve(sources.agent);
+    const ofRuns = { ...sweepInputsOf(agentPath, inputs, settings), agentPath };
+    const mayRunHere = !needsShield || isPythonFile(agentPath);
+    // The first run then takes over the process that has read a Python file's `bars`.
+    using _ = keepTables();
+    closeProcesses(inputs.agent);
     return await work({
-      inputs: sweepInputsOf(sources.agent, inputs, settings),
+      inputs: ofRuns,
+      here: mayRunHere ? hereLane(ofRuns, { interruption, signal }) : undefined,
       askModel: inputs.askModel,
       remote: fleet && {
         run: (task) => fleet.run({ kind: "sweep", ...task }),
@@ -55,11 +71,11 @@ export async function withWorkers<Result>(
       onDeclared: (done, total) => bar.update(0, `read the warm-up of ${done} of ${total} variants`),
     });
   } catch (error) {
-    throw signal.aborted ? new UserError("interrupted", { exitCode: ExitCode.interrupted }) : error;
+    throw signal.aborted || error instanceof Interrupted
+      ? new UserError("interrupted", { exitCode: ExitCode.interrupted })
+      : error;
   } finally {
     bar.clear();
     release();
-    // The process that has read a Python file's `bars` would otherwise last as long as a notebook's engine.
-    closeProcesses(inputs.agent);
   }
 }

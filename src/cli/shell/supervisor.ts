@@ -49,8 +49,12 @@ interface Ending {
 export async function supervise(args: readonly string[], handover: number, soleAgent?: string): Promise<number> {
   const culprits: Culprit[] = [];
   process.stderr.on("error", () => undefined);
-  for (;;) {
+  for (let starts = 1; ; starts++) {
     const ending = await runChild(args, culprits, handover, soleAgent !== undefined);
+    // A sweep leaves a handover if it runs its strategy on the main thread. Its successor uses other threads alone.
+    const mayGoOn = soleAgent !== undefined && starts === 1 && fstatSync(handover).size > LOST_HANDOVER_BYTES;
+    const hasCrashed = CRASH.test(ending.signal ?? "") || culpritOf(ending) !== undefined;
+    if (mayGoOn && hasCrashed && !ending.isInterrupted) continue;
     const lack = soleAgent === undefined ? undefined : lackOfMemory(ending, soleAgent);
     if (lack !== undefined) {
       process.stderr.write(`${process.stderr.isTTY ? "\n" : ""}error: ${lack}\n`);

@@ -17,12 +17,14 @@ import { withPairsJoined } from "./hedged-trades.ts";
 
 export type { Performance };
 
-/** Computes the headline statistics, in time linear in days and trades. */
-export function performanceOf(record: TrackRecord): Performance {
+/** Computes the headline statistics, in time linear in days and trades. @param profits of the closed trades */
+export function performanceOf(
+  record: TrackRecord,
+  profits: readonly number[] = withPairsJoined(record).trades.map(({ profit }) => profit),
+): Performance {
   const returns = dailyReturns(record);
   const excess = record.daily.cashGrowth === undefined ? returns : excessReturns(record);
   const periods = periodsPerYear(record);
-  const profits = withPairsJoined(record).trades.map(({ profit }) => profit);
   const totalReturn = ratio(netProfit(record), record.startingCash);
   const growth = totalReturn === null || isRuined(record) ? null : cagr({ totalReturn, days: daysOf(record) });
   const maxDrawdown = record.drawdowns.at(0)?.depth ?? 0;

@@ -61,10 +61,10 @@ export class RoundTrips {
   add(fill: TrackFill): void {
     const { agent, instrument, price, qty, fee, venue } = fill;
     const market = venue === undefined ? instrument : `${instrument} ${venue}`;
-    const positions = this.#positions.get(agent) ?? new Map<string, Position>();
-    this.#positions.set(agent, positions);
-    const position = positions.get(market) ?? emptyPosition(fill);
-    positions.set(market, position);
+    let positions = this.#positions.get(agent);
+    if (positions === undefined) this.#positions.set(agent, (positions = new Map<string, Position>()));
+    let position = positions.get(market);
+    if (position === undefined) positions.set(market, (position = emptyPosition(fill)));
     position.lastPrice = price;
     noteGain(position, gainAt(position, price, fill.pointValue));
     if (position.first.side === fill.side) {

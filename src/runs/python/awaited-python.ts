@@ -2,6 +2,7 @@ import { soundReply } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
 import { safepoint } from "../watchdog/watched-call.ts";
+import { PipeChannel } from "./pipe-channel.ts";
 import { GOES_ON, LOAD_MS_MAX, showPrinted } from "./python-process.ts";
 import { processFor } from "./spare-python.ts";
 import type { RunProcess } from "./spare-python.ts";
@@ -23,6 +24,8 @@ export class AwaitedPython {
   #goesOn = false;
   /** Whether it has ended all that it was asked to do, without a failure. */
   #isIdle = false;
+  /** How many of the requests that `post` has sent still await `takeReply`. */
+  #posted = 0;
   #isClosed = false;
   /** The error if the present request takes too long. */
   #lateText = "";
@@ -60,8 +63,27 @@ export class AwaitedPython {
     return reply;
   }
 
+  /** Whether a request may be posted before the last one is answered. */
+  get takesSeveral(): boolean {
+    return this.#process.channel instanceof PipeChannel;
+  }
+
+  /** Sends requests without waiting. Python answers them in their order. */
+  post(requests: readonly RemoteRequest[]): void {
+    if (this.#isClosed) throw new UserError("its Python process has been closed");
+    this.#posted += requests.length;
+    this.#process.channel.send(requests.map(lineOf).join("\n"));
+  }
+
+  /** Waits for the reply to the oldest request that was posted. @throws {UserError} as `ask` does */
+  takeReply(limitMs: number): unknown {
+    const reply = this.ask({ kind: "next" }, limitMs);
+    this.#posted--;
+    return reply;
+  }
+
   close(): void {
-    if (!this.#isClosed) this.#process.end(this.#isIdle);
+    if (!this.#isClosed) this.#process.end(this.#isIdle && this.#posted === 0);
     this.#isClosed = true;
   }
 

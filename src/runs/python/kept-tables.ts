@@ -12,7 +12,7 @@ export function keepTables(): Disposable {
   return {
     [Symbol.dispose]: () => {
       if (--jobs > 0) return;
-      for (const { python } of [...idle.values()].flat()) python.close();
+      for (const tables of [...idle.values()].flat()) tables.close();
       idle.clear();
     },
   };
@@ -24,6 +24,6 @@ export function takeKeptTables(path: string): PythonTables | undefined {
 
 /** Ends the process, unless it is sound and a job keeps it. */
 export function releaseTables(path: string, tables: PythonTables): void {
-  if (jobs === 0 || !tables.python.isIdle) tables.python.close();
+  if (jobs === 0 || !tables.python.isIdle) tables.close();
   else idle.set(path, [...(idle.get(path) ?? []), tables]);
 }

@@ -1,8 +1,5 @@
 // A backtest's way to the function of a table. The other side is python/src/tradeswarm/tables/serve.py.
-import { randomUUID } from "node:crypto";
-import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rmSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { Loaded, Made, RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { TABLE_MS_MAX } from "../../agents/strategy/tables/table-source.ts";
@@ -15,11 +12,16 @@ import type {
   TableSource,
 } from "../../agents/strategy/tables/table-source.ts";
 import { assert } from "../../core/assert.ts";
-import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { AwaitedPython } from "./awaited-python.ts";
+import { PostedRequests, scratchPath, type TableReply } from "./posted-requests.ts";
 
-/** Says what the file of the reply holds: each column of numbers in this order, and then the flags. */
+/** The flags of a row take four bits. */
+const FLAG_BITS = 4;
+
+/** Says what the file of the reply holds: each column of numbers in this order, and then the changes of the flags. */
 interface SignalsReply {
+  /** The changes in base64, if they are few and there is no file. Each has 32 bits: its row, and then the new flags. */
+  readonly changes?: string;
   readonly prices: readonly ("stopPrice" | "profitPrice")[];
   readonly tags: readonly (readonly [name: "enterTag" | "exitTag", texts: readonly string[]])[];
   readonly plots: readonly string[];
@@ -37,15 +39,36 @@ export class PythonTables implements TableSource {
   #made: MadeTable | undefined;
   readonly #signals = new Map<string, { readonly table: SignalTable; readonly hasPlots: boolean }>();
   #weights: { readonly table: WeightTable; readonly symbols: readonly string[] } | undefined;
+  readonly #requests: PostedRequests;
+  /** What was asked with those parameters. Undefined if they needed new candles, as the next ones then may. */
+  #asked: RemoteRequest[] | undefined;
 
   constructor(python: AwaitedPython, loaded: Loaded) {
     this.python = python;
     this.loaded = loaded;
+    this.#requests = new PostedRequests(python);
+  }
+
+  get hasFailedAhead(): boolean {
+    return this.#requests.hasFailedAhead;
+  }
+
+  computeAhead(variants: readonly unknown[]): void {
+    const asked = this.#asked ?? [];
+    if (asked.length === 0) return;
+    for (const parameters of variants) {
+      if (JSON.stringify(parameters) === this.#parameters) continue;
+      if (!this.#requests.post(asked.map((request) => ({ ...request, parameters })))) return;
+    }
+  }
+
+  close(): void {
+    this.#requests.close();
   }
 
   made(parameters: unknown): MadeTable {
     this.#choose(parameters, []);
-    this.#made ??= (this.#ask({ kind: "make", parameters }) as Made).table;
+    this.#made ??= (this.#ask({ kind: "make", parameters }).fields as Made).table;
     assert(this.#made !== undefined, "the file of a table makes tables");
     return this.#made;
   }
@@ -57,10 +80,8 @@ export class PythonTables implements TableSource {
     const last = this.#signals.get(symbol);
     if (last !== undefined && (last.hasPlots || !hasPlots))
       return hasPlots ? last.table : { ...last.table, plots: new Map(), notice: undefined };
-    const table = withScratchFile((file) => {
-      const reply = this.#ask({ kind: "signals", parameters, symbol, hasPlots, file }, options) as SignalsReply;
-      return signalTableOf(reply, boundedFile(file, BytesMax.table), candles.openMs.length);
-    });
+    const { fields, bytes } = this.#ask({ kind: "signals", parameters, symbol, hasPlots }, options);
+    const table = signalTableOf(fields as SignalsReply, bytes, candles.openMs.length);
     this.#signals.set(symbol, { table, hasPlots });
     return table;
   }
@@ -69,16 +90,15 @@ export class PythonTables implements TableSource {
     const symbols = candles.map(({ symbol }) => symbol);
     this.#choose(parameters, candles);
     if (isDeepStrictEqual(this.#weights?.symbols, symbols) && this.#weights !== undefined) return this.#weights.table;
-    const table = withScratchFile((file): WeightTable => {
-      const reply = this.#ask({ kind: "weights", parameters, symbols, file }, options) as Pick<
-        WeightTable,
-        "blankRows"
-      >;
-      const { buffer, byteOffset, length } = boundedFile(file, BytesMax.table);
-      const numbers = new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
-      const rows = numbers.length / (symbols.length + 1);
-      return { ...reply, rowMs: numbers.subarray(0, rows), weights: numbers.subarray(rows) };
-    });
+    const { fields, bytes } = this.#ask({ kind: "weights", parameters, symbols }, options);
+    const { blankRows } = fields as Pick<WeightTable, "blankRows">;
+    const numbers = new Float64Array(bytes.buffer, bytes.byteOffset, bytes.length / Float64Array.BYTES_PER_ELEMENT);
+    const rows = numbers.length / (symbols.length + 1);
+    const table = {
+      ...(blankRows && { blankRows }),
+      rowMs: numbers.subarray(0, rows),
+      weights: numbers.subarray(rows),
+    };
     this.#weights = { symbols, table };
     return table;
   }
@@ -90,7 +110,8 @@ export class PythonTables implements TableSource {
     const firstMs = candles.map(({ rowMs, closeMs }) => rowMs[closeMs.findIndex((ms) => ms > startMs)] ?? null);
     const request = { kind: "check", parameters, symbols, firstMs, ownColumns, isThorough } as const;
     // The check keeps its own time.
-    return this.python.ask(request) as TableOutcomes;
+    const { lookAhead, warmUp, usedColumns } = this.#requests.ask(request, Infinity).fields as TableOutcomes;
+    return { lookAhead, warmUp, usedColumns };
   }
 
   /** Forgets the replies for other parameters or candles, and sends the candles that the other side lacks. */
@@ -100,21 +121,28 @@ export class PythonTables implements TableSource {
       this.#parameters = text;
       this.#made = this.#weights = undefined;
       this.#signals.clear();
+      this.#asked = [];
     }
     const fresh = candles.filter((each) => !areEqual(each, this.#sent.get(each.symbol)));
     if (fresh.length === 0) return;
     this.#weights = undefined;
     for (const { symbol } of fresh) this.#signals.delete(symbol);
-    withScratchFile((file) => {
+    this.#asked = undefined;
+    const file = scratchPath();
+    try {
+      writeFileSync(file, "", { flag: "wx", mode: 0o600 });
       for (const { rowMs, columns } of fresh)
         for (const numbers of [rowMs, ...columns.values()]) writeFileSync(file, numbers, { flag: "a" });
       this.#ask({ kind: "candles", file, markets: fresh.map((each) => descriptionOf(each)) });
-    });
+    } finally {
+      rmSync(file, { force: true });
+    }
     for (const each of fresh) this.#sent.set(each.symbol, each);
   }
 
-  #ask(request: RemoteRequest, { timeoutMs = 0 }: CallOptions = {}): unknown {
-    return this.python.ask(request, Math.max(TABLE_MS_MAX, timeoutMs));
+  #ask(request: RemoteRequest, { timeoutMs = 0 }: CallOptions = {}): TableReply {
+    this.#asked?.push(request);
+    return this.#requests.ask(request, Math.max(TABLE_MS_MAX, timeoutMs));
   }
 }
 
@@ -130,7 +158,8 @@ function areEqual(candles: Candles, other: Candles | undefined): boolean {
   return isDeepStrictEqual([candles.rowMs, ...candles.columns.values()], [other.rowMs, ...other.columns.values()]);
 }
 
-function signalTableOf({ prices, tags, plots, notice }: SignalsReply, bytes: Buffer, rows: number): SignalTable {
+function signalTableOf(reply: SignalsReply, bytes: Buffer, rows: number): SignalTable {
+  const { changes, prices, tags, plots, notice } = reply;
   let offset = bytes.byteOffset;
   const nextColumn = (): Float64Array => {
     const column = new Float64Array(bytes.buffer, offset, rows);
@@ -141,21 +170,22 @@ function signalTableOf({ prices, tags, plots, notice }: SignalsReply, bytes: Buf
     ...Object.fromEntries(prices.map((name) => [name, nextColumn()])),
     ...Object.fromEntries(tags.map(([name, texts]) => [name, { texts, codes: nextColumn() }])),
     plots: new Map(plots.map((name) => [name, nextColumn()])),
-    flags: new Uint8Array(bytes.buffer, offset, rows),
+    flags: flagsOf(
+      changes === undefined ? bytes.subarray(offset - bytes.byteOffset) : Buffer.from(changes, "base64"),
+      rows,
+    ),
     notice,
   };
 }
 
-/** Begins the names of the files in which a table's columns travel. */
-export const SCRATCH_PREFIX = "tradeswarm-table-";
-
-/** Columns travel in a file, since as text they would take longer than the function. */
-function withScratchFile<Result>(use: (file: string) => Result): Result {
-  const file = join(tmpdir(), SCRATCH_PREFIX + randomUUID());
-  closeSync(openSync(file, "wx", 0o600));
-  try {
-    return use(file);
-  } finally {
-    rmSync(file, { force: true });
+function flagsOf(changes: Buffer, rows: number): Uint8Array {
+  const flags = new Uint8Array(rows);
+  let endRow = rows;
+  for (let at = changes.length - Uint32Array.BYTES_PER_ELEMENT; at >= 0; at -= Uint32Array.BYTES_PER_ELEMENT) {
+    const change = changes.readUInt32LE(at);
+    const row = change >>> FLAG_BITS;
+    flags.fill(change - row * 2 ** FLAG_BITS, row, endRow);
+    endRow = row;
   }
+  return flags;
 }

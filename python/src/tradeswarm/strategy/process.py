@@ -81,7 +81,12 @@ def _serve_table(kind: type[TableStrategy], desk: dict[str, object], pipe: Pipe)
     while request := pipe.receive():
         if request["kind"] == "close":
             return True
-        pipe.send(server.answer(request))
+        reply = server.answer(request)
+        try:
+            pipe.send(reply)
+        except BrokenPipeError:
+            break
+    server.remove_files()
     return False
 
 

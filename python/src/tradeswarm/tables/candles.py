@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 from numpy.typing import NDArray
 
-from .shared import SharedColumns
+from .shared import COPIES_ON_WRITE, SharedColumns
 
 Numbers = NDArray[np.float64]
 
@@ -20,7 +20,6 @@ _SUMS = ("volume", "quote_volume", "funding_paid")
 """The columns that add up what has happened within a bar."""
 _SEASONS = ("2024-01-01", "2024-07-01")
 """Between them, these days show both offsets of a zone that has summer time."""
-_COPIES_ON_WRITE = int(pd.__version__.split(".")[0]) >= 3
 
 
 class Adjustment(NamedTuple):
@@ -99,7 +98,7 @@ class Cut(NamedTuple):
 
     def own_frame(self) -> pd.DataFrame:
         """Many functions write into their frame."""
-        return self.frame.copy(deep=not _COPIES_ON_WRITE)
+        return self.frame.copy(deep=not COPIES_ON_WRITE)
 
 
 class Candles:

@@ -1,11 +1,17 @@
 """Answers the engine's requests for a table. Its side is src/runs/python/python-tables.ts, and table-proxy.ts."""
 
+import base64
 import json
 import math
+import os
+import time
+from collections import deque
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from ..strategy.loading import settings_of
 from ..strategy.pipe import camel
@@ -17,6 +23,9 @@ from .table import Table
 
 _PLOTS_MAX = 100
 _PLOT_NAME_CHARS_MAX = 100
+_CHANGES_IN_REPLY_MAX = 8_000
+"""More would fill the pipe, and Python could not go on with the next variant."""
+_UNREAD_FILES_MAX = 100
 
 
 class TableServer:
@@ -34,6 +43,8 @@ class TableServer:
         self._candles: dict[tuple[str, ...], Candles] = {}
         self._window_symbols: dict[str, None] = {}
         """Those of the window whose pages are arriving."""
+        self._files: deque[Path] = deque(maxlen=_UNREAD_FILES_MAX)
+        """Those of the last replies. The engine removes each once it has read it."""
 
     def declarations(self) -> dict[str, object]:
         kind = self._kind
@@ -43,10 +54,20 @@ class TableServer:
     def answer(self, request: Any) -> dict[str, object]:
         if request["kind"] == "ping":
             return {}
-        if request["kind"] == "candles":
-            return self._take_candles(request)
         if request["kind"] == "window":
             return self._last_row(request)
+        start = time.perf_counter()
+        reply = self._answer_backtest(request)
+        return {**reply, "tookMs": 1000 * (time.perf_counter() - start)} if "replyFile" in request else reply
+
+    def remove_files(self) -> None:
+        """For when the engine has gone."""
+        for path in self._files:
+            path.unlink(missing_ok=True)
+
+    def _answer_backtest(self, request: Any) -> dict[str, object]:
+        if request["kind"] == "candles":
+            return self._take_candles(request)
         table = self._table(request["parameters"])
         match request["kind"]:
             case "make":
@@ -86,21 +107,32 @@ class TableServer:
         signals = table.signals(candles, candles.whole)
         tags = list(signals.tags())
         plots, notice = _plots_of(table, signals) if request["hasPlots"] else ({}, {})
-        # The file is empty. To truncate it would make some systems write it to the disk at once.
-        with Path(request["file"]).open("ab") as file:
-            for column in (*signals.prices.values(), *(codes for _, _, codes in tags), *plots.values(), signals.flags):
-                file.write(np.ascontiguousarray(column).data)
+        columns = [*signals.prices.values(), *(codes for _, _, codes in tags), *plots.values()]
+        changes = _changes_of(signals.flags)
+        if columns or len(changes) > _CHANGES_IN_REPLY_MAX:
+            sent = self._write(request, [*columns, changes])
+        else:
+            sent = {"changes": base64.b64encode(changes.data).decode()}
         named_tags = [(camel(name), texts) for name, texts, _ in tags]
-        return {"prices": [camel(name) for name in signals.prices], "tags": named_tags, "plots": list(plots), **notice}
+        prices = [camel(name) for name in signals.prices]
+        return {**sent, "prices": prices, "tags": named_tags, "plots": list(plots), **notice}
+
+    def _write(self, request: Any, columns: Iterable[NDArray[Any]]) -> dict[str, object]:
+        path = Path(request["replyFile"])
+        self._files.append(path)
+        with open(path, "xb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
+            for column in columns:
+                file.write(np.ravel(column).data)
+        return {"hasFile": True}
 
     def _all_weights(self, table: Table, request: Any) -> dict[str, object]:
         candles = self._candles_of(request["symbols"])
         weights, blank_rows = table.weights(candles, candles.whole)
         has_weights = ~np.isnan(weights[:, 0])
-        np.concatenate([candles.row_ms[has_weights], weights[has_weights].ravel()]).tofile(request["file"])
+        sent = self._write(request, [candles.row_ms[has_weights], weights[has_weights]])
         if len(blank_rows) == 0:
-            return {}
-        return {"blankRows": {"count": len(blank_rows), "firstMs": candles.row_ms[blank_rows[0]]}}
+            return sent
+        return {**sent, "blankRows": {"count": len(blank_rows), "firstMs": candles.row_ms[blank_rows[0]]}}
 
     def _check(self, table: Table, request: Any) -> dict[str, object]:
         from .check import Subject, check_table
@@ -145,6 +177,14 @@ class TableServer:
             return {}
         weights = zip(candles.symbols, due[-1].tolist(), strict=True)
         return {"weights": {symbol: weight for symbol, weight in weights if weight != 0}}
+
+
+def _changes_of(flags: NDArray[np.uint8]) -> NDArray[np.uint32]:
+    """For the first row, and each whose flags differ from those before it: 16 times the row, plus its flags."""
+    is_change = np.ones(len(flags), bool)
+    np.not_equal(flags[1:], flags[:-1], out=is_change[1:])
+    rows = np.flatnonzero(is_change)
+    return (16 * rows + flags[rows]).astype("<u4")
 
 
 def _rows_of(market: Any, names: list[str], numbers: Numbers) -> MarketRows:

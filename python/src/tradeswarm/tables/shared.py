@@ -6,6 +6,7 @@ from typing import Any
 
 import pandas as pd
 
+COPIES_ON_WRITE = int(pd.__version__.split(".")[0]) >= 3
 _BYTES_MAX = 256 * 2**20
 
 
@@ -33,6 +34,8 @@ class SharedColumns:
         while self._bytes > _BYTES_MAX:
             self._bytes -= _bytes_of(self._results.pop(next(iter(self._results))))
         # The strategy may write into it.
+        if COPIES_ON_WRITE and isinstance(result, pd.Series | pd.DataFrame):
+            return result.copy(deep=False)
         return copy.deepcopy(result)
 
     def _argument(self, given: object) -> object:

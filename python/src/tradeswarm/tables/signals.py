@@ -46,7 +46,7 @@ class Signals:
         self.flags: NDArray[np.uint8] = np.zeros(len(self._index), np.uint8)
         for bit, name in enumerate(FLAGS):
             if name in self._columns:
-                self.flags |= self._flag_column(name).view(np.uint8) << bit
+                self.flags |= self._flag_column(name).view(np.uint8) * np.uint8(1 << bit)
         self.prices = {
             name: market.as_traded(self._price_column(name), cut.first_row, cut.until_ms)
             for name in PRICES

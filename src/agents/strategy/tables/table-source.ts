@@ -52,6 +52,10 @@ export interface CallOptions {
 
 /** The function of a table's file, for a backtest. Each call waits for Python. @throws {UserError} if that fails */
 export interface TableSource {
+  /** Whether the last failure was that of another variant than the one that was asked for. */
+  readonly hasFailedAhead?: boolean;
+  /** Names the parameters that will be asked for next, in their order, so that their tables are ready by then. */
+  computeAhead?(variants: readonly unknown[]): void;
   made(parameters: unknown): MadeTable;
   signals(parameters: unknown, candles: Candles, options: CallOptions & { readonly hasPlots: boolean }): SignalTable;
   weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable;

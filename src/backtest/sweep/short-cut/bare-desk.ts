@@ -1,6 +1,5 @@
 import type { OrderRequest } from "../../../agents/order-request.ts";
 import type { OrderEvent } from "../../../agents/port.ts";
-import { assert } from "../../../core/assert.ts";
 import type { Mutable } from "../../../core/mutable.ts";
 import type { Lots, Ticks } from "../../../core/units.ts";
 import { stopOf } from "../../../desk/model/exits.ts";
@@ -22,7 +21,7 @@ export const REFUSED = "a refused order";
 const HELD_BACK = "an order that was held back";
 
 /**
- * Takes a flat sleeve on from its loop and its desk, with a venue of its own and no risk stage. It knows only market orders
+ * Stands for the loop and the desk of a new sleeve, with a venue of its own and no risk stage. It knows only market orders
  * that end at the next opening, and their exits.
  */
 export class BareDesk implements BarClient {
@@ -43,16 +42,12 @@ export class BareDesk implements BarClient {
   };
   /** The opening of the row in which the position began. */
   #entryMs = NaN;
+  /** Whether the venue must see the next row, whatever its prices. */
+  #isDue = true;
 
   constructor(sleeve: Sleeve) {
-    const { desk, lane } = sleeve;
-    assert(desk.account.lots === 0 && desk.venue.orders.all.length === 0, "nothing has traded yet");
     this.#sleeve = sleeve;
-    this.#venue = new BarVenue(desk.account, desk.rules, this);
-    for (const command of lane.outbox.splice(0)) {
-      assert(command.kind === "submit", "a table only submits orders");
-      this.submit(command.request);
-    }
+    this.#venue = new BarVenue(sleeve.desk.account, sleeve.desk.rules, this);
   }
 
   get lots(): Lots {
@@ -65,7 +60,7 @@ export class BareDesk implements BarClient {
 
   submit(request: OrderRequest): void {
     this.#venue.orders.submit(barOrder(request, Infinity));
-    this.#sleeve.desk.ticker.wake();
+    this.#isDue = true;
   }
 
   /** Tells the exits how old the position is at this close. */
@@ -73,14 +68,15 @@ export class BareDesk implements BarClient {
     const { exits } = this.#venue.orders;
     if (this.lots === 0 || !exits.plan.changesAt(closeMs - this.#entryMs)) return;
     exits.age(closeMs - this.#entryMs);
-    this.#sleeve.desk.ticker.wake();
+    this.#isDue = true;
   }
 
   /** The first row from `first` on that the venue must see. It is at most the one after `last`, or after an exit has aged. */
   endOfSleep(rows: PeriodRows, first: number, last: number): number {
+    if (this.#isDue) return first;
     const { ticker } = this.#sleeve.desk;
-    if (ticker.sleepsAtAnyPrice) return last + 1;
     const agedMs = this.lots === 0 ? Infinity : this.#entryMs + this.#venue.orders.exits.plan.nextAgeMs;
+    if (agedMs > rows.closeMs[last] && ticker.sleepsBetween(rows.lowest, rows.highest)) return last + 1;
     ticker.setClock(rows.closeMs[first - 1]);
     return ticker.endOfSleep(rows, first, 0, Math.min(rows.closeMs[last], agedMs) + 1);
   }
@@ -102,6 +98,7 @@ export class BareDesk implements BarClient {
     keepClearOfLiquidation(this.#band, desk.account);
     ticker.mayTrade = venue.orders.all.length > 0;
     ticker.fallAsleep(this.#band, Infinity, false);
+    this.#isDue = false;
   }
 
   #rowAt({ openMs, closeMs, open, high, low, close, volume }: PeriodRows, at: number): Row {

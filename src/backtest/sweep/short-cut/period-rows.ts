@@ -10,14 +10,15 @@ export interface PeriodRows extends BarChunk {
   readonly closeMs: Float64Array;
   /** For each row, the last one of its day. */
   readonly lastOfDay: Int32Array;
+  /** For each row but a day's last: the first with the highest close, and with the lowest, from it to before that last. */
+  readonly highestOfDay: Int32Array;
+  readonly lowestOfDay: Int32Array;
+  /** Of all prices in the period. */
+  readonly highest: number;
+  readonly lowest: number;
 }
 
-/** By the opening times of candles, which the runs of a sweep share. */
-const known = new WeakMap<Float64Array, { readonly calendar: Calendar; readonly rows: PeriodRows }>();
-
 export function periodRowsOf({ openMs, columns }: Candles, bars: Bars, calendar: Calendar): PeriodRows {
-  const last = known.get(openMs);
-  if (last?.calendar === calendar) return last.rows;
   const [open, high, low, close] = ["open", "high", "low", "close"].flatMap((name) => columns.get(name) ?? []);
   // The venue tells an unknown volume from none, which the table's candles do not.
   const volume = new Float64Array(openMs.length);
@@ -37,7 +38,17 @@ export function periodRowsOf({ openMs, columns }: Candles, bars: Bars, calendar:
     while (end < closeMs.length && closeMs[end] <= endMs) end++;
     lastOfDay.fill(end - 1, first, end);
   }
-  const rows = { openMs, closeMs, open, high, low, close, volume, lastOfDay };
-  known.set(openMs, { calendar, rows });
-  return rows;
+
+  const highestOfDay = new Int32Array(openMs.length);
+  const lowestOfDay = new Int32Array(openMs.length);
+  let highest = -Infinity;
+  let lowest = Infinity;
+  for (let row = openMs.length - 1; row >= firstRow; row--) {
+    const isAlone = row + 1 >= lastOfDay[row];
+    highestOfDay[row] = isAlone || close[row] >= close[highestOfDay[row + 1]] ? row : highestOfDay[row + 1];
+    lowestOfDay[row] = isAlone || close[row] <= close[lowestOfDay[row + 1]] ? row : lowestOfDay[row + 1];
+    highest = Math.max(highest, high[row], open[row]);
+    lowest = Math.min(lowest, low[row], open[row]);
+  }
+  return { openMs, closeMs, open, high, low, close, volume, lastOfDay, highestOfDay, lowestOfDay, highest, lowest };
 }

@@ -1,5 +1,10 @@
+import { MARK_NUMBERS, type TrackRecorder } from "../../../runs/performance/track-recorder.ts";
 import type { Sleeve } from "../../engine/sleeve.ts";
 import type { PeriodRows } from "./period-rows.ts";
+
+const WAITING_MAX = 256;
+/** The marks that wait to be recorded together. No lead price is known. */
+const WAITING = new Float64Array(MARK_NUMBERS * WAITING_MAX).fill(NaN);
 
 /**
  * Gives the record the closes of rows without a fill. Where a day reaches no new peak, only its worst close and its last
@@ -10,9 +15,12 @@ export class QuietMarks {
   isRuined = false;
   readonly #rows: PeriodRows;
   readonly #sleeve: Sleeve;
-  readonly #recorder: { readonly peak: number };
+  readonly #recorder: TrackRecorder;
+  #waiting = 0;
+  /** Of the equity, with the marks that wait. */
+  #peak = NaN;
 
-  constructor(rows: PeriodRows, sleeve: Sleeve, recorder: { readonly peak: number }) {
+  constructor(rows: PeriodRows, sleeve: Sleeve, recorder: TrackRecorder) {
     this.#rows = rows;
     this.#sleeve = sleeve;
     this.#recorder = recorder;
@@ -22,32 +30,50 @@ export class QuietMarks {
   add(first: number, end: number): void {
     const { account } = this.#sleeve.desk;
     const direction = Math.sign(account.lots + account.dustLots);
+    this.#peak = this.#recorder.peak;
     for (let row = first; row < end;) {
       const last = Math.min(end - 1, this.#rows.lastOfDay[row]);
       if (direction !== 0 && row < last) this.#markBefore(row, last, direction);
       this.#mark(last);
       row = last + 1;
     }
+    this.#record();
   }
 
   /** For the rows of one day, without the last. @param direction 1 if the equity rises with the price, and otherwise -1 */
   #markBefore(first: number, last: number, direction: number): void {
-    const { books, desk } = this.#sleeve;
-    const closes = this.#rows.close;
-    let best = -Infinity;
-    let worst = Infinity;
-    for (let row = first; row < last; row++) {
-      best = Math.max(best, direction * closes[row]);
-      worst = Math.min(worst, direction * closes[row]);
+    const { close, lastOfDay, highestOfDay, lowestOfDay } = this.#rows;
+    let highest = highestOfDay[first];
+    let lowest = lowestOfDay[first];
+    if (last < lastOfDay[first]) {
+      highest = lowest = first;
+      for (let row = first + 1; row < last; row++) {
+        if (close[row] > close[highest]) highest = row;
+        if (close[row] < close[lowest]) lowest = row;
+      }
     }
-    if (books.equityAt(desk.ticker.ticksOf(direction * best)) < this.#recorder.peak)
-      this.#mark(closes.indexOf(direction * worst, first));
+    if (this.#equityAt(direction > 0 ? highest : lowest) < this.#peak) this.#mark(direction > 0 ? lowest : highest);
     else for (let row = first; row < last; row++) this.#mark(row);
   }
 
-  #mark(row: number): void {
+  #equityAt(row: number): number {
     const { books, desk } = this.#sleeve;
-    const { close, closeMs } = this.#rows;
-    if (books.mark(closeMs[row], desk.ticker.ticksOf(close[row]), close[row]) <= 0) this.isRuined = true;
+    return books.equityAt(desk.ticker.ticksOf(this.#rows.close[row]));
+  }
+
+  #mark(row: number): void {
+    const equity = this.#equityAt(row);
+    if (equity <= 0) this.isRuined = true;
+    if (equity > this.#peak) this.#peak = equity;
+    const at = MARK_NUMBERS * this.#waiting++;
+    WAITING[at] = this.#rows.closeMs[row];
+    WAITING[at + 1] = equity;
+    WAITING[at + 2] = this.#rows.close[row];
+    if (this.#waiting === WAITING_MAX) this.#record();
+  }
+
+  #record(): void {
+    this.#recorder.markEach(WAITING, this.#waiting);
+    this.#waiting = 0;
   }
 }

@@ -2,8 +2,9 @@
 import { numberText, plural } from "../../../runs/performance/figure-text.ts";
 import type { Finding } from "../../../runs/performance/track-record.ts";
 
-/** Of so many runs, one is made both ways. */
-const RUNS_PER_COMPARISON = 50;
+/** Of so many runs, one is made both ways. A fault that most variants have shows early, so later runs need fewer checks. */
+const RUNS_PER_COMPARISON = { early: 50, later: 250 };
+const EARLY_RUNS = 100;
 
 /** The reasons for a whole run that lie in the short cut itself. */
 export const COMPARED = "a spot check";
@@ -37,7 +38,7 @@ export class ShortCutWatch {
   /** @param number of a run, in an order that does not depend on the threads */
   askFor(number: number): ShortCutAsk {
     if (this.hasFault) return "faulty";
-    return number % RUNS_PER_COMPARISON === 0 ? "compare" : "take";
+    return number % RUNS_PER_COMPARISON[number <= EARLY_RUNS ? "early" : "later"] === 0 ? "compare" : "take";
   }
 
   onRun({ way }: Run): void {

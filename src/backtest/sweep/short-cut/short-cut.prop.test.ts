@@ -7,11 +7,14 @@ import { unpackWalked } from "../walked-record.ts";
 
 const SEEDS = Array.from({ length: extent({ suite: 400, soak: 30_000 }) }, (_, seed) => seed);
 
-function answerOf(seed: number, how: Pick<RunTask, "shortCut">): Promise<RunAnswer> {
+async function answerOf(seed: number, how: Pick<RunTask, "shortCut">): Promise<RunAnswer> {
   const { task, shared, agent } = randomTableRun(seed);
+  const load = async () => ({ create: agent, services: {} });
+  // Another variant has often used the stage before.
+  if (how.shortCut && seed % 3 > 0) await runVariant({ ...task, ...how, parameters: { other: 1 } }, shared, load);
   // The whole engine may not jump over quiet bars either.
   const options = how.shortCut === undefined ? { ...shared, staysAwake: true } : shared;
-  return runVariant({ ...task, ...how, mayBeWalked: true }, options, async () => ({ create: agent, services: {} }));
+  return runVariant({ ...task, ...how, mayBeWalked: seed % 2 === 0 }, options, load);
 }
 
 function withoutWay(answer: RunAnswer): unknown {

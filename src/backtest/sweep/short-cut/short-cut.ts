@@ -1,78 +1,92 @@
 // Plays a table of signals on one market with the engine's own venue, exits, account and books. It leaves out the strategy
 // layer, the guard, the risk stage and the reports, and gives up wherever one of those might have a say.
-import { remoteOf } from "../../../agents/strategy/remote/remote-protocol.ts";
-import { RunningStrategy } from "../../../agents/strategy/running-strategy.ts";
 import { flagsFor, nextFlagged } from "../../../agents/strategy/tables/follow-row.ts";
-import type { TableSource } from "../../../agents/strategy/tables/table-source.ts";
-import { assert } from "../../../core/assert.ts";
-import { firstFrom } from "../../../core/first-from.ts";
+import type { MadeTable, TableSource } from "../../../agents/strategy/tables/table-source.ts";
+import { checkTerms } from "../../../agents/strategy/tables/table-terms.ts";
+import { UserError } from "../../../core/errors.ts";
 import type { TrackRecord } from "../../../runs/performance/track-record.ts";
+import type { Tally } from "../../../runs/performance/track-recorder.ts";
 import type { BacktestOptions } from "../../backtest-record.ts";
-import { BarCursor } from "../../engine/bar-cursor.ts";
-import type { Sleeve } from "../../engine/sleeve.ts";
-import { speltAsBars } from "../../inputs/spellings.ts";
-import { type Stage, stageOf } from "../../engine/stage.ts";
-import { start } from "../../engine/started-backtest.ts";
+import { openSleeves } from "../../engine/sleeve.ts";
+import { withTableName } from "../../host/backtest-tables.ts";
+import { closeProcesses } from "../../host/close-processes.ts";
 import { BareDesk, LIQUIDATION } from "./bare-desk.ts";
-import { obstacleInOptions, obstacleInTable, obstacleOnStage } from "./known-cases.ts";
-import { type PeriodRows, periodRowsOf } from "./period-rows.ts";
+import { type Obstacle, obstacleInTable } from "./known-cases.ts";
+import type { PeriodRows } from "./period-rows.ts";
 import { QuietMarks } from "./quiet-marks.ts";
+import { type SharedStage, sharedStageFor } from "./shared-stage.ts";
 import { TableTrader } from "./table-trader.ts";
 
-/** Why the whole engine must run. */
-export interface Obstacle {
-  readonly obstacle: string;
-}
+/** The whole engine then fails too, and says where. */
+const NOT_MADE: Obstacle = { obstacle: "a table that cannot be made" };
 
 /**
  * The record has no true run-up and drawdown of each trade, tags of closes, curve or drawdown of the benchmark. So it
- * is good only for a `RunSummary`. The caller must close the strategy's process.
- * @throws {UserError} as the whole engine would
+ * is good only for a `RunSummary`.
  */
-export function takeShortCut(options: BacktestOptions, source: TableSource): TrackRecord | Obstacle {
-  const ofOptions = obstacleInOptions(options);
-  if (ofOptions !== undefined) return { obstacle: ofOptions };
-  if (remoteOf(options.agent)?.loaded().handlers.includes("onBars") === true) return { obstacle: "weights" };
-  const stage = stageOf(speltAsBars(options));
-  const ofStage = obstacleOnStage(stage);
-  if (ofStage !== undefined) return { obstacle: ofStage };
-
-  const { sleeves, fairStart, readByHost } = start(stage, options);
-  const [sleeve] = sleeves;
-  const { table } = sleeve.host.port;
-  assert(table !== undefined && "flags" in table.rows, "a table without onBars has signals");
-  const read = readByHost.get(sleeve.host);
-  if (read?.isEmpty === false && table.candles[0].closeMs.some((ms) => read.isStaleAt(sleeve.desk.market, ms)))
-    return { obstacle: "a stale column" };
-  const { name, settings, venues } = stage;
-  const { terms } = source.made(settings.parameters);
-  const cursor = new BarCursor(sleeve.terms.bars, stage.fromMs);
-  const ofStart = obstacleInTable(table.rows, terms) ?? playWarmUp(sleeve, cursor, stage);
-  if (ofStart !== undefined) return { obstacle: ofStart };
-
-  const rows = periodRowsOf(table.candles[0], sleeve.terms.bars, stage.calendar);
-  const desk = new BareDesk(sleeve);
-  const trader = new TableTrader({ sleeve, desk, closes: rows.close, signals: table.rows, terms });
-  const marks = new QuietMarks(rows, sleeve, stage.recorder);
-  const obstacle = playRows(
-    { rows, flags: table.rows.flags, desk, trader, marks },
-    firstFrom(rows.openMs, cursor.openMs),
-  );
-  if (obstacle !== undefined) return { obstacle };
-  const instrument = sleeve.terms.bars.symbol;
-  return stage.recorder.finish({ name, mode: "backtest", instrument, venues, warmUp: fairStart.warmUp });
+export interface ShortRun {
+  readonly record: TrackRecord;
+  /** Set in place of the record's fills and trades. */
+  readonly tally: Tally | undefined;
 }
 
-/** The strategy layer makes the first decision, since it knows when the warm-up is over and where the record starts. */
-function playWarmUp({ loop, host }: Sleeve, cursor: BarCursor, { toMs }: Stage): string | undefined {
-  const { strategy } = host.agent;
-  assert(strategy instanceof RunningStrategy, "a table is a strategy");
-  do {
-    if (cursor.openMs >= toMs) return "too few bars for the warm-up";
-    loop.step(cursor);
-    cursor.next();
-  } while (!strategy.isSteady);
-  return undefined;
+/**
+ * The caller must close the strategy's process.
+ * @param keepsRows whether the record needs its fills, its trades, and more of each day than the equity
+ * @throws {UserError} as the whole engine would
+ */
+export function takeShortCut(
+  options: BacktestOptions,
+  source: TableSource,
+  { keepsRows }: { readonly keepsRows: boolean },
+): ShortRun | Obstacle {
+  const parameters = options.parameters ?? {};
+  const made = unlessFailed(() => source.made(parameters));
+  if (made === undefined) {
+    closeProcesses(options.agent);
+    return NOT_MADE;
+  }
+  const shared = sharedStageFor(options, made);
+  if ("obstacle" in shared) return shared;
+  const { stage, candles } = shared;
+  if (!hasSoundTerms(made, shared)) return NOT_MADE;
+  const { name, venues, settings } = stage;
+  const { timeoutMs } = settings;
+  const signals = withTableName(name, () => source.signals(parameters, candles, { timeoutMs, hasPlots: false }));
+  const { terms } = made;
+  const ofTable = obstacleInTable(signals, terms);
+  if (ofTable !== undefined) return { obstacle: ofTable };
+
+  // Only the account, the venue and the record are new.
+  const recorder = stage.recorder.anew({ keepsRows });
+  const [sleeve] = openSleeves({ ...stage, recorder, options: { ...stage.options, agent: options.agent } });
+  const { rows, strategy, warmUp } = shared;
+  const desk = new BareDesk(sleeve);
+  const trader = new TableTrader({ sleeve, desk, strategy, closes: rows.close, signals, terms });
+  const marks = new QuietMarks(rows, sleeve, recorder);
+  marks.add(shared.firstRow, shared.decidingRow + 1);
+  trader.decide(shared.decidingRow);
+  const obstacle = playRows({ rows, flags: signals.flags, desk, trader, marks }, shared.decidingRow + 1);
+  if (obstacle !== undefined) return { obstacle };
+  const record = recorder.finish({ name, mode: "backtest", instrument: sleeve.terms.bars.symbol, venues, warmUp });
+  return { record, tally: recorder.tally };
+}
+
+function hasSoundTerms({ terms }: MadeTable, { candles }: SharedStage): boolean {
+  const check = (): true => {
+    checkTerms(terms, candles.market);
+    return true;
+  };
+  return unlessFailed(check) ?? false;
+}
+
+function unlessFailed<Result>(work: () => Result): Result | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  }
 }
 
 interface Play {

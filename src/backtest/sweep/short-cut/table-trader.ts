@@ -1,5 +1,5 @@
 import { checkedTrade } from "../../../agents/guard/checked-trade.ts";
-import { HostedAgent } from "../../../agents/hosted-agent.ts";
+import { HostedAgent, type StrategyLayer } from "../../../agents/hosted-agent.ts";
 import type { NewOrder } from "../../../agents/new-order.ts";
 import { type OrderRequest, requestOf } from "../../../agents/order-request.ts";
 import { isOutside } from "../../../agents/strategy/exit-checks.ts";
@@ -24,6 +24,7 @@ class AgentAtClose extends HostedAgent {
 interface TraderParts {
   readonly sleeve: Sleeve;
   readonly desk: BareDesk;
+  readonly strategy: StrategyLayer;
   readonly closes: Float64Array;
   readonly signals: SignalTable;
   readonly terms: TableTerms;
@@ -33,14 +34,13 @@ interface TraderParts {
 export class TableTrader {
   readonly #parts: TraderParts;
   readonly #agent: AgentAtClose;
-  #lastOrderId: number;
+  #lastOrderId = 0;
 
   constructor(parts: TraderParts) {
     const { host } = parts.sleeve;
     this.#parts = parts;
     this.#agent = new AgentAtClose(host.agent.name, {}, host);
-    this.#agent.strategy = host.agent.strategy;
-    this.#lastOrderId = host.ordersSent;
+    this.#agent.strategy = parts.strategy;
   }
 
   /** Sends the orders of this row. */

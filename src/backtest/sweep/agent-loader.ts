@@ -1,0 +1,9 @@
+import { type AgentModule, loadFreshModule } from "../../runs/inputs/agent-modules.ts";
+import { isPythonFile } from "../../runs/python/python-modules.ts";
+
+/** Gives each run of a lane its agent. A file in Python keeps its state in its process, so one agent serves all its runs. */
+export function agentLoader(path: string): () => Promise<AgentModule> {
+  if (!isPythonFile(path)) return () => loadFreshModule(path);
+  let loading: Promise<AgentModule> | undefined;
+  return () => (loading ??= loadFreshModule(path));
+}
