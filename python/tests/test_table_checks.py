@@ -11,13 +11,14 @@ import talib
 
 from tradeswarm import Bars, TableStrategy
 from tradeswarm.tables import check
-from tradeswarm.tables.candles import Adjustment, Candles, MarketRows
+from tradeswarm.tables.candles import Adjustment, Candles, Cut, MarketRows
 from tradeswarm.tables.check import Subject, check_table
 from tradeswarm.tables.table import Table
 
 HOUR_MS = 3_600_000
 ROWS = 3_000
 Function = Callable[[Any], Any]
+also_brief = pytest.mark.parametrize("advice", [None, "ADVICE"])
 
 
 def market(symbol: str = "A", *, split_row: int | None = None) -> MarketRows:
@@ -31,12 +32,19 @@ def market(symbol: str = "A", *, split_row: int | None = None) -> MarketRows:
     return MarketRows({"symbol": symbol}, ["open", "high", "low", "close", "volume", "mood"], numbers, adjustments)
 
 
-def checked(function: Function, markets: Sequence[MarketRows] = (), *, method: str = "signals", **settings: Any) -> Any:
+def checked(
+    function: Function,
+    markets: Sequence[MarketRows] = (),
+    *,
+    method: str = "signals",
+    advice: str | None = None,
+    **settings: Any,
+) -> Any:
     kind = type("S", (TableStrategy,), {method: lambda _, candles: function(candles), **settings})
     markets = markets or [market()]
     groups = [markets] if method == "weights" else [[each] for each in markets]
     subjects = [Subject(Candles(group, is_wide=method == "weights"), 0) for group in groups]
-    return check_table(Table(kind, {}), subjects, ["mood"], is_thorough=False)
+    return check_table(Table(kind, {}), subjects, ["mood"], is_thorough=False, budget_advice=advice)
 
 
 def severities(outcomes: Any) -> tuple[str, str]:
@@ -70,17 +78,21 @@ def test_an_honest_table_passes() -> None:
         ("stop_price", lambda c: c.low.shift(-1) * 0.99),
     ],
 )
-def test_a_leak_is_critical_and_its_column_is_named(column: str, leak: Function) -> None:
-    outcomes = checked(lambda candles: {**crossing(candles), column: leak(candles)})
+@also_brief
+def test_a_leak_is_critical_and_its_column_is_named(column: str, leak: Function, advice: str | None) -> None:
+    outcomes = checked(lambda candles: {**crossing(candles), column: leak(candles)}, advice=advice)
     assert severities(outcomes) == ("critical", "not checked")
     assert f"The table looks ahead: {column} of A at 2024-" in outcomes["lookAhead"]["sentence"]
 
 
-def test_a_leak_in_one_of_many_symbols_is_found() -> None:
+@also_brief
+def test_a_leak_in_one_of_many_symbols_is_found(advice: str | None) -> None:
     def leak(candles: pd.DataFrame) -> dict[str, Any]:
         return {"enter_long": candles.close.shift(-(candles.attrs["symbol"] == "F")) > 1.02 * candles.open}
 
-    assert "enter_long of F" in checked(leak, [market(each) for each in "ABCDEFG"])["lookAhead"]["sentence"]
+    assert (
+        "enter_long of F" in checked(leak, [market(each) for each in "ABCDEFG"], advice=advice)["lookAhead"]["sentence"]
+    )
 
 
 def test_a_leak_that_turns_no_flag_is_a_warning() -> None:
@@ -97,8 +109,9 @@ def test_a_leak_that_turns_no_flag_is_a_warning() -> None:
         lambda c: c.close >= 0.9 * c.close.cummax(),
     ],
 )
-def test_a_long_memory_is_a_warning_that_a_longer_history_ends(memory: Function) -> None:
-    outcomes = checked(lambda candles: {"enter_long": False, "exit_long": memory(candles)})
+@also_brief
+def test_a_long_memory_is_a_warning_that_a_longer_history_ends(memory: Function, advice: str | None) -> None:
+    outcomes = checked(lambda candles: {"enter_long": False, "exit_long": memory(candles)}, advice=advice)
     assert severities(outcomes) == ("passed", "warning")
     assert "exit_long of A at 2024-" in outcomes["warmUp"]["sentence"]
     assert "raise bars.history" in outcomes["warmUp"]["sentence"]
@@ -135,12 +148,13 @@ def test_a_split_changes_a_rule_on_levels_and_no_other() -> None:
     assert "Later splits" in outcomes["lookAhead"]["sentence"]
 
 
-def test_weights_are_checked_alike() -> None:
+@also_brief
+def test_weights_are_checked_alike(advice: str | None) -> None:
     def ranked(closes: pd.DataFrame) -> pd.DataFrame:
         return (closes.pct_change(20).rank(axis=1) > 2) * 0.4
 
     def outcomes_of(function: Function) -> Any:
-        return checked(function, [market(each) for each in "ABCD"], method="weights")
+        return checked(function, [market(each) for each in "ABCD"], method="weights", advice=advice)
 
     assert severities(outcomes_of(lambda c: ranked(c.close)[c.index.hour == 0])) == ("passed", "passed")
     assert "the weight of " in outcomes_of(lambda c: ranked(c.close).shift(-1))["lookAhead"]["sentence"]
@@ -169,3 +183,31 @@ def test_a_slow_check_says_what_it_has_covered(monkeypatch: pytest.MonkeyPatch) 
     seconds = iter(range(10_000))
     monkeypatch.setattr(f"{check.__name__}.time.monotonic", lambda: next(seconds))
     assert "It stopped after 20 s, at 17 of 300: --check lets it finish." in checked(crossing)["lookAhead"]["sentence"]
+
+
+def test_a_brief_check_says_so_and_does_not_compute_all_rows_again(monkeypatch: pytest.MonkeyPatch) -> None:
+    lengths: list[int] = []
+    own_frame = Cut.own_frame
+
+    def counted(cut: Cut) -> pd.DataFrame:
+        lengths.append(len(cut.frame))
+        return own_frame(cut)
+
+    monkeypatch.setattr(Cut, "own_frame", counted)
+    table = Table(type("S", (TableStrategy,), {"signals": lambda _, candles: crossing(candles)}), {})
+    candles = Candles([market()], is_wide=False)
+    table.signals(candles, candles.whole)
+    outcomes = check_table(table, [Subject(candles, 0)], [], is_thorough=False, budget_advice="ADVICE")
+    assert outcomes["lookAhead"] == {
+        "severity": "passed",
+        "sentence": "No decision changed on 60 cut frames. It tried fewer and shorter frames than usual: ADVICE.",
+    }
+    assert (lengths[0], len(lengths), max(lengths[1:])) == (ROWS, 63, table.window)
+
+
+def test_a_brief_check_finds_a_late_leak_among_the_strays_of_a_long_memory() -> None:
+    def function(c: pd.DataFrame) -> dict[str, Any]:
+        peeks = (c.close.shift(-1) > c.close) & (c.index >= "2024-04-01")
+        return {"enter_long": peeks, "exit_long": c.close > c.close.ewm(span=900).mean()}
+
+    assert "The table looks ahead: enter_long" in checked(function, advice="ADVICE")["lookAhead"]["sentence"]

@@ -45,6 +45,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly barMs: number;
   /** Whether the agent ran at every event. */
   readonly hasTicks: boolean;
+  /** On ticks: how many changes of the order books were played. */
+  readonly bookFrames?: number;
   /** On ticks, by venue. */
   readonly orderRates?: readonly RateSummary[];
   /** Whether it gets the rows before its start. */

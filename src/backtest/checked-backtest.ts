@@ -8,9 +8,8 @@ import { withConsole } from "./host/agent-console.ts";
 import { type RecordedAnswer, ofServices, serviceFindings } from "./model-calls/answers.ts";
 import type { BacktestInputs } from "./inputs/backtest-inputs.ts";
 import type { ComputedTables } from "./host/backtest-tables.ts";
-import { budgetOf, UNBUDGETED_CANDLES_MAX } from "./checks/budget.ts";
-import type { SpareThread } from "./checks/spare-thread.ts";
-import { checksOf, reversedBars, unambiguousFindings } from "./checks/rerun-checks.ts";
+import { budgetOf, shortenedFindings } from "./checks/budget.ts";
+import { checksOf, unambiguousFindings } from "./checks/rerun-checks.ts";
 import { memberChecks } from "./checks/without-members.ts";
 import { Interrupted, type Interruption, playInterruptibly } from "./engine/interruption.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
@@ -57,8 +56,6 @@ interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision"> 
    * @returns what may end them. The result then has those that had not ended as not checked.
    */
   readonly onRun?: (sofar: CheckedBacktest, pending: readonly Check[]) => Interruption | undefined;
-  /** Whether the checks of a long backtest may use a second thread. */
-  readonly hasSpareCore?: boolean;
 }
 
 export interface CheckedBacktest {
@@ -89,12 +86,10 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const isChecked = job.isChecked && paid === undefined;
   beginJob([inputs.bars, ...inputs.others]);
   using _ = keepTables();
-  await using spare = isChecked ? await spareThreadFor(job) : undefined;
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
     if (performance.now() - shownMs < 100) return;
     shownMs = performance.now();
-    if (phase === "trading") spare?.onProgress(share);
     show?.(share, `${timeText(timeMs).slice(0, 10)}  ${phase}`);
   };
   const options = { ...settings, ...inputs, onProgress };
@@ -107,7 +102,6 @@ async function run(job: Job): Promise<CheckedBacktest> {
       inputs.services,
     ),
   );
-  if (spare?.hasStarted === true && record.counts.ambiguousBars > 0) spare.start(reversedBars(settings));
   const { checkpoints } = tape;
   const optionsOfRerun = async (change: Partial<BacktestOptions>): Promise<BacktestOptions> => ({
     ...options,
@@ -129,7 +123,6 @@ async function run(job: Job): Promise<CheckedBacktest> {
     settings,
     rerun,
     freeRerun,
-    returnWith: spare && ((change) => spare.returnWith(change)),
     isThorough,
     budget: isChecked && !isThorough ? budgetOf(record, [inputs.bars, ...inputs.others]) : undefined,
     tables,
@@ -152,7 +145,6 @@ async function run(job: Job): Promise<CheckedBacktest> {
     withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
 
   const interruption = job.onRun?.(sofar(), checks);
-  interruption?.signal.addEventListener("abort", () => spare?.stop());
   for (const check of checks) {
     phase = check.member === undefined ? `checking ${check.name}` : `without ${check.member}`;
     const outcome = await outcomeUnlessInterrupted(check, interruption);
@@ -160,12 +152,6 @@ async function run(job: Job): Promise<CheckedBacktest> {
     outcomes.set(check, outcome);
   }
   return sofar();
-}
-
-async function spareThreadFor({ file, inputs, settings, hasSpareCore }: Job): Promise<SpareThread | undefined> {
-  const candles = [inputs.bars, ...inputs.others].reduce((sum, { count }) => sum + count, 0);
-  if (hasSpareCore !== true || file === undefined || candles <= UNBUDGETED_CANDLES_MAX) return undefined;
-  return (await import("./checks/spare-thread.ts")).SpareThread.open(file, inputs, settings);
 }
 
 async function outcomeUnlessInterrupted(check: Check, interruption?: Interruption): Promise<CheckOutcome | undefined> {
@@ -226,6 +212,7 @@ function withOutcomes(
         ...(record.findings ?? []),
         ...findings.filter(({ check }) => check === LAYERS),
         ...withOutsideTests([...findings.filter(({ check }) => check !== LAYERS), ...settled], outsideTests),
+        ...shortenedFindings(findings),
         ...serviceFindings(answers),
       ],
     },

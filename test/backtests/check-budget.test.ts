@@ -1,11 +1,13 @@
-// Above 100,000 candles, a default backtest plays them three times at most, and its checks still find planted faults.
+// A long default backtest plays its rows less than 1.8 times, and its checks still find planted faults.
 import { expect, test } from "vitest";
 
 import { backtest, type BacktestCall } from "../../src/backtest/program/backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { fileOf, START_MS } from "../data/files.ts";
 
-/** The strategies count the bars that they get, and those that they find in their history at the start. */
+const PASSES_MAX = 1.8;
+
+/** The strategies count the bars that they get, and those that they find in their history at the start. No handler has got those, so they count a quarter. */
 const played = { bars: 0 };
 Object.assign(globalThis, { played });
 
@@ -38,7 +40,7 @@ function longWhile(condition: string, { top = "", setup = "", bars = "{}", every
           for (const { market, close, openMs, closeMs } of all) {
             const state = states.get(market);
             const { closes, isLong } = state;
-            played.bars += closes.push(close) === 1 ? agent.history(market).length : 1;
+            played.bars += closes.push(close) === 1 ? 1 + (agent.history(market).length - 1) / 4 : 1;
             const row = (openMs - ${START_MS}) / (closeMs - openMs);
             if (agent.isWarmingUp || row % ${every} !== 0 || isLong === (${condition})) continue;
             state.isLong = !isLong;
@@ -56,7 +58,7 @@ async function check(strategy: string, options: Partial<BacktestCall> = {}, cand
   const { findings, bars } = await backtest({ strategy, ...IN_HOURS, ...options });
   const said = new Map(findings.map(({ check: name, severity, sentence }) => [name, `${severity}: ${sentence}`]));
   const passes = (played.bars * candlesPerBar) / bars;
-  return { passes, lookAhead: said.get("look-ahead"), warmUp: said.get("warm-up"), delay: said.get("delay") };
+  return { passes, lookAhead: said.get("look-ahead"), warmUp: said.get("warm-up"), delay: said.get("delay"), said };
 }
 
 const HASTY = "close > (closes.at(-20) ?? 0)";
@@ -75,14 +77,14 @@ function readingHours() {
 test("on many daily series, the warm-up check is cut down, says so, and finds a hasty strategy", async () => {
   const data = Object.fromEntries(Array.from({ length: 40 }, (_, at) => [`C${at}USDT`, walk(2_520, DAY_MS, at + 1)]));
   const { passes, warmUp } = await check(longWhile(HASTY, { every: 60 }), { data, interval: "1d" }, 1);
-  expect(passes).toBeLessThanOrEqual(3);
+  expect(passes).toBeLessThan(PASSES_MAX);
   expect(warmUp).toMatch(/^warning: In (\d) of \1 starts .* It covered \d+ days from 2024-\S+ to \S+: .*--check/);
 });
 
 test("a long series of hours keeps all eight starts", async () => {
   const data = { BTCUSDT: walk(100_001, HOUR_MS) };
   const { passes, warmUp } = await check(longWhile(PATIENT, { every: 50 }), { data }, 1);
-  expect(passes).toBeLessThanOrEqual(3);
+  expect(passes).toBeLessThan(PASSES_MAX);
   expect(warmUp).toMatch(/^passed: In 8 starts [^.]+\.$/);
 });
 
@@ -100,17 +102,17 @@ test.each([
   ["1d", 1_440],
 ])("minutes under bars of %s count as minutes", async (interval, minutes) => {
   const { passes, warmUp } = await check(longWhile("closes.length < 3 || row % 8 > 5"), { interval }, minutes);
-  expect(passes).toBeLessThanOrEqual(3);
+  expect(passes).toBeLessThan(PASSES_MAX);
   expect(warmUp).toMatch(/^warning/);
 });
 
 test.each([
   [0, /^passed: In 3 starts/],
-  [300, /^passed: In 2 later starts/],
+  [300, /^passed: In 1 later start/],
   [1_100, /^not checked: .*--check/],
 ])("a declared warm-up of %d bars counts", async (warmUp, finding) => {
   const outcome = await check(longWhile(PATIENT, { bars: `{ warmUp: ${warmUp} }` }));
-  expect(outcome.passes).toBeLessThanOrEqual(3);
+  expect(outcome.passes).toBeLessThan(PASSES_MAX);
   expect(outcome.warmUp).toMatch(finding);
 });
 
@@ -120,7 +122,7 @@ test("a strategy on a column of own data keeps the budget too", async () => {
     setup: 'const mood = indicators.column("mood");',
   });
   const { passes, warmUp } = await check(strategy, { extraData });
-  expect(passes).toBeLessThanOrEqual(3);
+  expect(passes).toBeLessThan(PASSES_MAX);
   expect(warmUp).toMatch(/^warning/);
 });
 
@@ -130,7 +132,7 @@ test("a strategy that reads the next close gets its warnings, also if it begins 
   expect(early.delay).toMatch(/^warning/);
   const late = await check(longWhile(`row > 1_200 && ${PEEKING}`, readingHours()));
   expect(late.lookAhead).toMatch(/^critical: The agent looks ahead, or acts at random/);
-  expect(Math.max(early.passes, late.passes)).toBeLessThanOrEqual(3);
+  expect(Math.max(early.passes, late.passes)).toBeLessThan(PASSES_MAX);
 });
 
 test("chance is still found", async () => {
@@ -143,6 +145,77 @@ test("the look-ahead check of a strategy that rarely trades says how far it went
   const plain = await check(longWhile(rare));
   expect(plain.lookAhead).toMatch(/^passed: .* It covered 1 of the first 10 bars with orders: .*--check/);
   const reader = await check(longWhile(rare, readingHours()));
-  expect(reader.lookAhead).toMatch(/^not checked: .* It made 3 of 13 cuts/);
-  expect(Math.max(plain.passes, reader.passes)).toBeLessThanOrEqual(3);
+  expect(reader.lookAhead).toMatch(/^not checked: .* It made 2 of 13 cuts/);
+  expect(Math.max(plain.passes, reader.passes)).toBeLessThan(PASSES_MAX);
+});
+
+/** It rises and falls in turns of 50 hours, so a strategy that knows the clock wins, and one hour's delay costs little. */
+function waves(rows: number) {
+  const close = Array.from({ length: rows + 1 }, (_, row) => 1_000 + Math.abs(((row + 50) % 100) - 50));
+  const [open, time] = [close.slice(0, -1), close.slice(1).map((_, row) => START_MS + row * HOUR_MS)];
+  const [high, low] = [Math.max, Math.min].map((pick) => open.map((price, row) => pick(price, close[row + 1])));
+  return { time, open, high, low, close: close.slice(1), volume: open.map(() => 1e6) };
+}
+
+const LONG = { data: { BTCUSDT: waves(30_001) }, fee: 0, cash: 100 };
+const RISING = "(row + 1) % 100 < 50";
+
+test("the delay of a long backtest is compared on the same start of both runs, and that is said", async () => {
+  const strategy = longWhile(RISING);
+  const { passes, delay = "", said } = await check(strategy, LONG, 1);
+  expect(passes).toBeLessThan(PASSES_MAX);
+  const [, late, prompt, to] =
+    /^passed: .* be (\S+)% instead of (\S+)%. Both figures end at (.+), after \d+ of the 601 fills: .*--check/.exec(
+      delay,
+    ) ?? [];
+  for (const [figure, delayBars] of [
+    [prompt, 0],
+    [late, 1],
+  ] as const) {
+    const { performance } = await backtest({ strategy, ...LONG, to, delay: delayBars, check: false });
+    expect(100 * Number(performance.totalReturn)).toBeCloseTo(Number(figure), 1);
+  }
+  expect(said.get("shortened checks")).toMatch(/^note: .*delay.*--check/);
+});
+
+test("30,000 bars are short, and keep their whole checks", async () => {
+  const { passes, said } = await check(longWhile(RISING), { ...LONG, data: { BTCUSDT: waves(30_000) } }, 1);
+  expect(passes).toBeGreaterThan(2);
+  expect([...said.values()].join("")).not.toContain("saves time");
+});
+
+test("a long backtest that has lost money is not run again with a delay", async () => {
+  const { passes, delay, warmUp } = await check(longWhile(`!(${RISING})`), { ...LONG, cash: 1_000 }, 1);
+  expect(delay).toMatch(/^note: The delay check was left out, because the strategy has lost money.*--check/);
+  expect(warmUp).toMatch(/^passed: In 8 starts/);
+  expect(passes).toBeLessThan(1.5);
+});
+
+test("a short rerun that would see no fill passes nothing", async () => {
+  const { delay } = await check(longWhile(`row > 11_000 && ${RISING}`), LONG, 1);
+  expect(delay).toMatch(/^not checked: .* before the first fill: .*--check/);
+});
+
+test("the members of a swarm count together, and are not left out in turn unless --check asks", async () => {
+  const file = longWhile(RISING);
+  const strategy = fileOf(`members: { a: { file: ${file} }, b: { file: ${file} } }`, "swarm.yaml");
+  const options = { ...LONG, data: { BTCUSDT: waves(15_001) } };
+  const { passes, said, delay } = await check(strategy, options, 1);
+  expect(passes).toBeLessThan(PASSES_MAX);
+  expect(delay).toMatch(/^passed: .* Both figures end/);
+  expect(said.get("members")).toMatch(/^note: The reruns without each of the 2 members were left out: .*--check/);
+  const { members } = await backtest({ strategy, ...options, check: true });
+  expect(members?.map(({ without }) => typeof without?.return)).toEqual(["number", "number"]);
+});
+
+test.each([
+  ["in its exits alone", "isLong ? !(hours[row + 1] < close) : row % 7 === 0"],
+  ["a day away", "hours[row + 24] > close"],
+  ["through the mean of all rows", "close > mean * (row % 2 === 0 ? 0.999 : 1.5)"],
+  ["at rare orders", `row % 200 > 150 && ${PEEKING}`],
+])("a look ahead %s is found under the budget", async (_, condition) => {
+  const setup = "const mean = hours.reduce((sum, each) => sum + (each || 0), 0) / hours.filter(Boolean).length;";
+  const { passes, lookAhead } = await check(longWhile(condition, { ...readingHours(), setup }));
+  expect(lookAhead).toMatch(/^critical: The agent looks ahead/);
+  expect(passes).toBeLessThan(PASSES_MAX);
 });

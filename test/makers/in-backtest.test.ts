@@ -100,6 +100,27 @@ describe("one book", () => {
     expect(findingOf(result, "look-ahead")).toMatch(/^No order changed|could not/);
     expect((await run(maker(bid(2, 998)), data)).harderMarkets).toBeUndefined();
   });
+
+  test("on a long recording they are tried on its start, and compared with the same start", async () => {
+    const changes = Array.from({ length: 31_000 }, (_, at) => `${at + 20} level bid 995 ${1 + (at % 7)}`);
+    // One purchase comes early, and one after any short rerun has ended.
+    changes.splice(24_000, 0, "24019 trade sell 990 50");
+    changes.splice(1_000, 0, "1019 trade sell 990 50");
+    let calls = 0;
+    const counted = maker((agent, markets) => {
+      calls++;
+      bid(2, 998)(agent, markets);
+    });
+    const data = writeRows(place.file("long.tsd"), rowsOf([...snapshot(0, 1_000), ...changes]), {});
+    await run(counted, data);
+    const callsOfPass = calls;
+    const result = await backtest({ strategy: counted, data, books: { every: "100ms" }, cash: CASH, fee: 0 });
+    expect((calls - callsOfPass) / callsOfPass).toBeLessThan(1.8);
+    expect(findingOf(result, "latency")).toMatch(
+      /the profit is (\S+) instead of \1, from 1 fills instead of 1\. Both figures end .* after 1 of the 2 fills: .*--check/,
+    );
+    expect(result.harderMarkets).toBeUndefined();
+  });
 });
 
 describe("a quote that moves at 100 ms, with a latency of 10 ms", () => {

@@ -37,6 +37,8 @@ export class PlayedBook {
   nextNs: Nanos;
   /** Whether it is whole, and has both sides. */
   isTrusted = false;
+  /** How many frames it has played since the run's start. */
+  frames = 0;
   /** Undefined if it is only watched. */
   trader: BookTrader | undefined;
   readonly #followers: BookFollower[] = [];
@@ -53,6 +55,7 @@ export class PlayedBook {
     this.#startNs = Number(book.startUnixNs - BigInt(originMs) * 1_000_000n);
     this.nextNs = this.#startNs + this.tape.nextNs;
     while (this.nextNs < (startMs - originMs) * 1e6) this.playFrame();
+    this.frames = 0;
   }
 
   get isInGap(): boolean {
@@ -67,6 +70,7 @@ export class PlayedBook {
   /** @returns whether an agent has news */
   playFrame(): boolean {
     const { tape, levels } = this;
+    this.frames++;
     const trader = levels.isHidden ? undefined : this.trader;
     trader?.beforeFrame();
     tape.playFrame(trader, trader?.wantedPrices);

@@ -20,6 +20,13 @@ const PIPED_BYTES_MAX = 256 * 2 ** 20;
 /** An ISO date with an optional time, or a Unix time in seconds or finer. */
 const STAMP = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)?|(?<![\d.])\d{10}(?:\d{3}){0,3}(?!\d)/;
 
+interface DatedLines {
+  readonly text: string;
+  readonly lines: readonly string[];
+  /** NaN for a line without a time. */
+  readonly timesMs: readonly number[];
+}
+
 /**
  * Hides the future in the tables that an agent reads by itself.
  * While `during` runs, JSON imports, `require`, `readFileSync` and promise `readFile` omit later rows.
@@ -31,6 +38,8 @@ export class FileCutter {
   hasSeenReading = false;
   readonly #calendar: Calendar;
   readonly #times = new Map<string, number>();
+  /** By file. Each cut reads the same text again, and to find its times costs more than a short rerun. */
+  readonly #lines = new Map<string, DatedLines>();
   readonly #uncut = new Set<string>();
   #depth = 0;
 
@@ -124,23 +133,29 @@ export class FileCutter {
   }
 
   #cutTable(name: string, content: string | Buffer, cutMs: number): string | Buffer {
-    const isPast = (row: string): boolean => {
-      const timeMs = this.#timeOf(row);
+    const isPast = (timeMs: number): boolean => {
       if (Number.isNaN(timeMs)) return true;
       this.files.add(name);
       return timeMs < cutMs;
     };
-    const cut = (text: string): string =>
-      /\.json(?:\.gz)?$/i.test(name)
-        ? cutJsonText(text, isPast)
-        : text
-            .split(/(?<=\n)/)
-            .filter(isPast)
-            .join("");
+    const cut = (text: string): string => {
+      if (/\.json(?:\.gz)?$/i.test(name)) return cutJsonText(text, (row) => isPast(this.#timeOf(row)));
+      const { lines, timesMs } = this.#linesOf(name, text);
+      return lines.filter((_, at) => isPast(timesMs[at])).join("");
+    };
     if (typeof content === "string") return cut(content);
     return name.endsWith(".gz")
       ? gzipSync(cut(gunzipSync(content).toString()), { level: 0 })
       : Buffer.from(cut(content.toString()));
+  }
+
+  #linesOf(name: string, text: string): DatedLines {
+    const known = this.#lines.get(name);
+    if (known?.text === text) return known;
+    const lines = text.split(/(?<=\n)/);
+    const dated = { text, lines, timesMs: lines.map((line) => this.#timeOf(line)) };
+    this.#lines.set(name, dated);
+    return dated;
   }
 
   /** The first time in a row, or NaN. */

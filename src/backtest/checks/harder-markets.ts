@@ -2,10 +2,10 @@
 import { UserError } from "../../core/errors.ts";
 import { moneyText, numberText, signed } from "../../runs/performance/figure-text.ts";
 import { isMaker } from "../../runs/performance/maker/maker-result.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { latencyText, type MarketModel, withLatency } from "../layers/market-layers.ts";
 import type { Check, CheckOutcome, HarderMarket } from "./check.ts";
+import { compareProfits, judgedChange } from "./compare-profits.ts";
 import { type CheckSubject, unfinishedCheck } from "./subject.ts";
 
 const WORDS = {
@@ -18,21 +18,41 @@ export function isOfMaker({ maker }: TrackRecord): boolean {
 }
 
 /** Empty for anybody but a maker with fills. */
-export function harderMarketChecks({ record, settings: { marketModel: model }, rerun }: CheckSubject): Check[] {
-  if (model === undefined || !isOfMaker(record) || record.fills.length === 0) return [];
-  const tryMarket = async (check: HarderMarket["check"], marketModel: MarketModel): Promise<CheckOutcome> => {
-    try {
-      const other = await rerun({ marketModel });
-      const profit = netProfit(other);
-      const harderMarket = { check, profit, change: profit - netProfit(record), fills: other.fills.length };
-      const detail = check === "latency" ? `, ${latencyText(marketModel)}` : "";
-      return { harderMarket, finding: findingOf(harderMarket, record, detail) };
-    } catch (error) {
-      if (!(error instanceof UserError)) throw error;
-      return { finding: unfinishedCheck(check, error) };
-    }
-  };
-  return harderModels(model).map(([name, marketModel]) => ({ name, run: () => tryMarket(name, marketModel) }));
+export function harderMarketChecks(subject: CheckSubject): Check[] {
+  const { record, settings } = subject;
+  if (settings.marketModel === undefined || !isOfMaker(record) || record.fills.length === 0) return [];
+  const markets = harderModels(settings.marketModel);
+  return markets.map(([name, marketModel], at) => ({
+    name,
+    run: () => tryMarket(subject, { check: name, marketModel, sharers: markets.length - at }),
+  }));
+}
+
+interface TriedMarket {
+  readonly check: HarderMarket["check"];
+  readonly marketModel: MarketModel;
+  readonly sharers: number;
+}
+
+async function tryMarket(subject: CheckSubject, { check, marketModel, sharers }: TriedMarket): Promise<CheckOutcome> {
+  try {
+    const compared = await compareProfits(subject, { name: check, change: { marketModel }, sharers });
+    if ("sentence" in compared) return { finding: { check, ...compared } };
+    const { own, other, coverage } = compared;
+    const { title, advice } = WORDS[check];
+    const detail = check === "latency" ? `, ${latencyText(marketModel)}` : "";
+    const figures = `With ${title}${detail}, the profit is ${signed(moneyText(other.profit))} instead of ${signed(moneyText(own.profit))}, from ${other.fills} fills instead of ${own.fills}`;
+    const finding = { check, ...judgedChange(compared, { figures, advice }) };
+    // The table stands under the figures of the whole backtest, so it takes none of a shorter time.
+    if (coverage !== undefined) return { finding };
+    return {
+      finding,
+      harderMarket: { check, profit: other.profit, change: other.profit - own.profit, fills: other.fills },
+    };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { finding: unfinishedCheck(check, error) };
+  }
 }
 
 /** The head of a table for the terminal. */
@@ -53,13 +73,4 @@ function harderModels(model: MarketModel): [HarderMarket["check"], MarketModel][
     ["latency", withLatency(model, (latencyMs) => 2 * latencyMs || 1)],
     ["queue", { ...model, layer, queue: "risk-averse", queueFactor: 2 }],
   ];
-}
-
-function findingOf({ check, profit, change, fills }: HarderMarket, record: TrackRecord, detail: string): Finding {
-  const { title, advice } = WORDS[check];
-  const own = netProfit(record);
-  const figures = `With ${title}${detail}, the profit is ${signed(moneyText(profit))} instead of ${signed(moneyText(own))}, from ${fills} fills instead of ${record.fills.length}`;
-  if (own > 0 && profit < own / 2) return { check, severity: "warning", sentence: `${figures}: ${advice}.` };
-  if (Math.abs(change) <= Math.abs(own) / 5) return { check, severity: "passed", sentence: `${figures}.` };
-  return { check, severity: "note", sentence: `${figures}: treat differences of that size as noise.` };
 }

@@ -3,7 +3,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import type { Checkpoint } from "../orders/order-tape.ts";
 import { DENSE_CHECKPOINTS, firstDifference, OrderTape } from "../orders/order-tape.ts";
-import { BUDGET_ADVICE, type CandleBudget } from "./budget.ts";
+import { BUDGET_ADVICE, type RerunBudget } from "./budget.ts";
 import { FileCutter } from "./cut-files.ts";
 import type { CheckSubject } from "./subject.ts";
 import type { OutsideTest } from "./outside-tests.ts";
@@ -13,10 +13,11 @@ import { NewQuestion } from "../model-calls/answers.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
-/** Of a budget's pass: what the first rerun may take, unless the first order comes later, and what the cuts leave to the warm-up. */
-const REPEAT_SHARE = 1 / 8;
-const WARM_UP_SHARE = 1 / 3;
-/** A purchase and a sale. They go before the warm-up. */
+/** What the first rerun may cost under a budget, in passes, unless the first order comes later. */
+const REPEAT_COST_MAX = 1 / 6;
+/** What the cuts leave to the other checks. The delay also shows a row that was used too early. */
+const RESERVED_COST = 0.2;
+/** A purchase and a sale. They go before the other checks. */
 const CUTS_MIN = 2;
 /** The worst first. */
 const FAILURES = ["critical", "warning", "not checked"] as const;
@@ -30,7 +31,7 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
   const lastMs = Math.max(record.startMs + 1, checkpoints.at(-1)?.[0] ?? 0);
   const tapeOf = async (toMs: number, cutMs: number): Promise<OrderTape> => {
     const tape = new OrderTape();
-    budget?.spend({ toMs });
+    budget?.spend(budget.costOf({ toMs }));
     try {
       await cutter.during(cutMs, () => rerun({ toMs, onCommand: tape.onCommand }));
     } catch (error) {
@@ -52,6 +53,7 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
     const sentence = "A second run asked an adviser other questions: keep Math.random and the clock out of its facts.";
     return { severity: "critical", sentence };
   }
+  if (cutter.files.size + cutter.uncut.length > 0) budget?.chargeForReading();
   const files = namesText([...cutter.files]);
   const strayMs = firstDifference(checkpoints, repeat.checkpoints);
   if (strayMs !== undefined && isOnlyRerun && files !== "") {
@@ -86,12 +88,12 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
 }
 
 /** The first checkpoint, and those that a short rerun reaches. */
-function earlyAmong(checkpoints: readonly Checkpoint[], budget: CandleBudget): Checkpoint[] {
-  return checkpoints.filter(([toMs], at) => at === 0 || budget.costOf({ toMs }) <= REPEAT_SHARE * budget.pass);
+function earlyAmong(checkpoints: readonly Checkpoint[], budget: RerunBudget): Checkpoint[] {
+  return checkpoints.filter(([toMs], at) => at === 0 || budget.costOf({ toMs }) <= REPEAT_COST_MAX);
 }
 
-function hasRoomForCut(budget: CandleBudget, toMs: number, cutsMade: number): boolean {
-  const reserved = cutsMade < CUTS_MIN ? 0 : WARM_UP_SHARE * budget.pass;
+function hasRoomForCut(budget: RerunBudget, toMs: number, cutsMade: number): boolean {
+  const reserved = cutsMade < CUTS_MIN ? 0 : RESERVED_COST;
   return budget.costOf({ toMs }) <= budget.left - reserved;
 }
 

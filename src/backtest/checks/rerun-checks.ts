@@ -2,20 +2,26 @@ import { UserError } from "../../core/errors.ts";
 import { percentText, plural } from "../../runs/performance/figure-text.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
+import { BUDGET_ADVICE } from "./budget.ts";
+import { compareProfits, judgedChange, skipsProfitChecks } from "./compare-profits.ts";
 import { checkLookAhead } from "./look-ahead.ts";
 import type { Check, CheckOutcome } from "./check.ts";
-import { type CheckSubject, unfinishedCheck, type WholeChange } from "./subject.ts";
+import { type CheckSubject, unfinishedCheck } from "./subject.ts";
 import { checkTables, joinedOutcome, type TableVerdict } from "./table-checks.ts";
 import { checkWarmUp } from "./warm-up.ts";
 import { withLatency } from "../layers/market-layers.ts";
 import { isOfMaker } from "./harder-markets.ts";
 
+const DELAY = "delay";
 const AMBIGUOUS_BARS = "ambiguous bars";
+/** What the calls that check a table cost under a budget, in passes. */
+const TABLE_COST = 0.25;
 
 /** Undefined if the check has nothing to say. */
 type Outcome = Promise<Omit<Finding, "check"> | undefined>;
 
-type Judge = (subject: CheckSubject) => Outcome;
+/** @param sharers among how many checks the rest of a budget is divided, including this one */
+type Judge = (subject: CheckSubject, sharers: number) => Outcome;
 
 /** The findings of all checks that run the backtest again. */
 export async function rerunChecks(subject: CheckSubject): Promise<Finding[]> {
@@ -39,24 +45,29 @@ export function checksOf(subject: CheckSubject): Check[] {
     { name: "warm-up", judge: withTables("warmUp", checkWarmUp), applies: isTaker },
     // The report has its own estimate of the fee at which the profit is gone.
     { name: "fees", judge: checkFees, applies: isThorough === true && record.costs.fees > 0 },
-    { name: "delay", judge: checkDelay, applies: isTaker },
+    { name: DELAY, judge: checkDelay, applies: isTaker },
     { name: AMBIGUOUS_BARS, judge: checkAmbiguousBars, applies: isTaker && record.counts.ambiguousBars > 0 },
   ];
-  return all
-    .filter(({ applies }) => applies)
-    .map(({ name, judge }) => ({ name, run: () => outcomeOf(name, judge(subject)) }));
+  const chosen = all.filter(({ applies }) => applies);
+  return chosen.map(({ name, judge }, at) => {
+    const sharers = skipsProfitChecks(subject) ? 1 : chosen.length - at;
+    return { name, run: () => outcomeOf(name, judge(subject, sharers)) };
+  });
 }
 
 /** Puts the checks of tables in place of a check's reruns. A swarm that also has members with handlers gets both. */
 function tableJudge(subject: CheckSubject): (name: keyof TableVerdict, byReruns: Judge) => Judge {
-  const { tables = [], record, isThorough } = subject;
+  const { tables = [], record, isThorough, budget } = subject;
   const isAllTables = tables.length === (record.members?.length ?? 1);
-  const check = (): TableVerdict => checkTables(tables, { isThorough, isNamed: record.members !== undefined });
+  const check = (): TableVerdict => {
+    budget?.spend((TABLE_COST * tables.length) / (record.members?.length ?? 1));
+    return checkTables(tables, { isThorough, isBudgeted: budget !== undefined, isNamed: record.members !== undefined });
+  };
   let verdict: TableVerdict | undefined;
-  return (name, byReruns) => async () => {
-    if (tables.length === 0) return byReruns(subject);
+  return (name, byReruns) => async (_, sharers) => {
+    if (tables.length === 0) return byReruns(subject, sharers);
     verdict ??= await (subject.interruptibly?.(check) ?? check());
-    const ofReruns = isAllTables ? undefined : await byReruns(subject);
+    const ofReruns = isAllTables ? undefined : await byReruns(subject, sharers);
     return ofReruns === undefined ? verdict[name] : joinedOutcome([verdict[name], ofReruns]);
   };
 }
@@ -87,39 +98,36 @@ async function checkFees({ rerun }: CheckSubject): Outcome {
   return { severity: fourfold > 0 ? "passed" : "note", sentence: `${figures}.` };
 }
 
-async function checkDelay(subject: CheckSubject): Outcome {
+async function checkDelay(subject: CheckSubject, sharers: number): Outcome {
   const { record, settings } = subject;
   const model = record.hasTicks ? settings.marketModel : undefined;
   const slower =
     model === undefined
       ? { delayBars: settings.delayBars + 1 }
       : { marketModel: withLatency(model, (latencyMs) => latencyMs + 100) };
-  const prompt = returnOf(record);
-  const late = await returnWith(slower, subject);
+  const compared = await compareProfits(subject, { name: DELAY, change: slower, sharers });
+  if ("sentence" in compared) return compared;
+  const [prompt, late] = [compared.own, compared.other].map(({ profit }) => percentText(profit / record.startingCash));
   const [delay, advice] = model === undefined ? ["one bar", "test on finer data"] : ["100 ms", "measure your latency"];
-  const figures = `If each order came ${delay} later, the return would be ${percentText(late)} instead of ${percentText(prompt)}`;
-  if (prompt > 0 && late < prompt / 2) return { severity: "warning", sentence: `${figures}: ${advice}.` };
-  if (Math.abs(late - prompt) <= Math.abs(prompt) / 5) return { severity: "passed", sentence: `${figures}.` };
-  return { severity: "note", sentence: `${figures}: treat differences of that size as noise.` };
+  const figures = `If each order came ${delay} later, the return would be ${late} instead of ${prompt}`;
+  return judgedChange(compared, { figures, advice });
 }
 
-async function checkAmbiguousBars(subject: CheckSubject): Outcome {
+async function checkAmbiguousBars(subject: CheckSubject, sharers: number): Outcome {
   const { record, settings } = subject;
-  const { ambiguousBars } = record.counts;
-  const ours = returnOf(record);
-  const other = await returnWith(reversedBars(settings), subject);
+  const change = { intrabar: settings.intrabar === "worst" ? "best" : "worst" } as const;
+  const compared = await compareProfits(subject, { name: AMBIGUOUS_BARS, change, sharers });
+  const mattered = `The order of high and low mattered in ${plural(record.counts.ambiguousBars, "bar")}`;
+  if ("sentence" in compared) return { ...compared, sentence: `${mattered}. ${compared.sentence}` };
+  const { own, other, rerun, stake, coverage } = compared;
+  if (coverage !== undefined && rerun.counts.ambiguousBars === 0)
+    return { severity: "not checked", sentence: `${mattered}, and a short rerun reached none: ${BUDGET_ADVICE}.` };
+  const [ours, reversed] = [own, other].map(({ profit }) => percentText(profit / record.startingCash));
+  const sentence = `${mattered}, and reversed it returns ${reversed} instead of ${ours}: use finer data with --interval.`;
   return {
-    severity: Math.abs(other - ours) > Math.abs(ours) / 5 ? "warning" : "note",
-    sentence: `The order of high and low mattered in ${plural(ambiguousBars, "bar")}, and reversed it returns ${percentText(other)} instead of ${percentText(ours)}: use finer data with --interval.`,
+    severity: Math.abs(other.profit - own.profit) > Math.abs(stake) / 5 ? "warning" : "note",
+    sentence: coverage === undefined ? sentence : `${sentence} ${coverage}`,
   };
-}
-
-export function reversedBars({ intrabar }: CheckSubject["settings"]): WholeChange {
-  return { intrabar: intrabar === "worst" ? "best" : "worst" };
-}
-
-async function returnWith(change: WholeChange, subject: CheckSubject): Promise<number> {
-  return (await subject.returnWith?.(change)) ?? returnOf(await subject.rerun(change));
 }
 
 function returnOf(record: TrackRecord): number {

@@ -2,7 +2,7 @@ import type { ComputedTables } from "../host/backtest-tables.ts";
 import type { Checkpoint } from "../orders/order-tape.ts";
 import type { BacktestOptions, BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
-import type { CandleBudget } from "./budget.ts";
+import type { RerunBudget } from "./budget.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import type { UnseenData } from "./unseen-data.ts";
 import type { UserError } from "../../core/errors.ts";
@@ -17,8 +17,8 @@ export interface CheckSubject {
   readonly settings: BacktestSettings;
   /** Whether to spend four more full runs: on other fees, and on a look ahead that begins late. */
   readonly isThorough?: boolean;
-  /** Set if the reruns for look-ahead and warm-up must be short. */
-  readonly budget?: CandleBudget | undefined;
+  /** Set for a long backtest, unless the checks are thorough. */
+  readonly budget?: RerunBudget | undefined;
   /** Left out for code in a sandbox, which can reach nothing. */
   readonly unseen?: UnseenData | undefined;
   /** Whether services have answered the agent. */
@@ -32,12 +32,7 @@ export interface CheckSubject {
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;
   /** The same, but it never asks a model, even if the user has allowed that. */
   readonly freeRerun?: CheckSubject["rerun"];
-  /** The return of a rerun that another thread has made, if it has. */
-  readonly returnWith?: ((change: WholeChange) => Promise<number | undefined>) | undefined;
 }
-
-/** A rerun of all rows, of which only the return is read. */
-export type WholeChange = Partial<Pick<BacktestSettings, "delayBars" | "intrabar" | "marketModel">>;
 
 /** What no check reads of a rerun. */
 export const UNREAD = { plots: "none", keepsCurve: false, isCompared: false, findsStaleColumns: false } as const;

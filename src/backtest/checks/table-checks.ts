@@ -3,6 +3,7 @@ import { assert } from "../../core/assert.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { ComputedTables } from "../host/backtest-tables.ts";
 import { makingText } from "../inputs/extra-data.ts";
+import { BUDGET_ADVICE } from "./budget.ts";
 
 /** The worst first. */
 const SEVERITIES = ["critical", "warning", "not checked", "note", "passed"] as const;
@@ -13,6 +14,8 @@ export type TableVerdict = Readonly<Record<"lookAhead" | "warmUp", Outcome>>;
 
 interface TableCheckOptions {
   readonly isThorough?: boolean | undefined;
+  /** Whether the tables are long, so that their checks make fewer calls. */
+  readonly isBudgeted?: boolean | undefined;
   /** Whether the sentences name the table, as they must in a swarm. */
   readonly isNamed?: boolean | undefined;
 }
@@ -36,12 +39,16 @@ export function joinedOutcome(outcomes: readonly Outcome[]): Outcome {
   return { severity: ranked[0].severity, sentence: sentence.trim() };
 }
 
-function verdictOn(tables: ComputedTables, { isThorough = false, isNamed }: TableCheckOptions): TableVerdict {
+function verdictOn(
+  tables: ComputedTables,
+  { isThorough = false, isBudgeted = false, isNamed }: TableCheckOptions,
+): TableVerdict {
   const { remote, name } = tables;
   const source = remote.tables();
   assert(source !== undefined, "the file is still a table");
   try {
-    const { lookAhead, warmUp, usedColumns } = source.check(tables, { isThorough });
+    const budgetAdvice = isBudgeted ? BUDGET_ADVICE : undefined;
+    const { lookAhead, warmUp, usedColumns } = source.check(tables, { isThorough, budgetAdvice });
     const ofColumns =
       usedColumns.length === 0 ? [] : [{ severity: "not checked", sentence: makingText(usedColumns) } as const];
     const named = (outcome: Outcome): Outcome =>

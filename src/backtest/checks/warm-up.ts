@@ -5,32 +5,34 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
 import type { CheckSubject } from "./subject.ts";
-import { BUDGET_ADVICE, type CandleBudget } from "./budget.ts";
+import { BUDGET_ADVICE, type RerunBudget } from "./budget.ts";
 
 const STARTS = 8;
 const BARS_PER_START = 1_000;
-/** Under a budget, each start runs for at least so many bars, or for this share of all candles if that is less. */
+/** Under a budget, each start runs for at least so many bars, or at this cost in passes if that is less. */
 const SHORT_START_BARS = 100;
-const SHORT_START_SHARE = 1 / 20;
+const SHORT_START_COST = 1 / 20;
 /** So many markets show a lack of warm-up in a short span, if that has a trade. */
 const MANY_MARKETS = 20;
-/** In a shorter rerun, a budget cannot count the candles. */
-const START_SHARE_MIN = 1 / 100;
+/** Bars that cost less are not worth the start of a rerun. */
+const SPAN_COST_MIN = 1 / 100;
 
 /**
  * Starts the agent cold at later points, where the full run has history. An agent that waits for its indicators may miss a
  * trade, but never goes long or short where the full run is not.
+ * @param sharers among how many checks the rest of a budget is divided, including this one
  */
-export async function checkWarmUp(subject: CheckSubject): Promise<Omit<Finding, "check"> | undefined> {
+export async function checkWarmUp(subject: CheckSubject, sharers: number): Promise<Omit<Finding, "check"> | undefined> {
   const { record, rerun, budget } = subject;
   const { barMs } = record;
   if (record.curve.timeMs.length < 4 * STARTS) return undefined;
   const wanted = startsOf(record);
-  const starts = budget === undefined ? wanted : affordable(wanted, record, budget);
+  const starts = budget === undefined ? wanted : affordable(wanted, record, budget, budget.left / sharers);
   const strayed = new Set<string>();
   const lags: number[] = [];
   let traded = 0;
   for (const { fromMs, toMs, judged } of starts) {
+    budget?.spend(budget.costOf({ fromMs, toMs }));
     const { fills } = await rerun({ fromMs, toMs });
     const straysMs = judged.map((trader) => lastStrayOf(trader, fills));
     for (const [at, { name }] of judged.entries()) if (straysMs[at] > -Infinity) strayed.add(name);
@@ -55,10 +57,12 @@ export async function checkWarmUp(subject: CheckSubject): Promise<Omit<Finding, 
   const made = plural(starts.length, kind) + (record.isWarmed === true ? "" : " without history");
   if (traded === 0) return { severity: "not checked", sentence: `In ${made}, the agent did not trade.${covered}` };
   const isSwarm = record.members !== undefined;
+  const judgedNames = [...new Set(starts.flatMap(({ judged }) => judged.map(({ name }) => name)))];
+  const members = isCut ? namesText(judgedNames) : "the members";
   if (lags.length === 0)
     return {
       severity: "passed",
-      sentence: `In ${made}, ${isSwarm ? "the members took no position that they" : "the agent took no position that it"} would not take ${otherwise}.${covered}`,
+      sentence: `In ${made}, ${isSwarm ? `${members} took no position that they` : "the agent took no position that it"} would not take ${otherwise}.${covered}`,
     };
   return {
     severity: "warning",
@@ -94,17 +98,23 @@ function startsOf(record: CheckSubject["record"]): Start[] {
  * The same list if it fits. Otherwise as many of its starts as can have a fair span, since a lack of warm-up shows soon.
  * Those after which the full run trades come first, and among them the early ones, which have less history to load.
  */
-function affordable(wanted: readonly Start[], record: CheckSubject["record"], budget: CandleBudget): readonly Start[] {
+function affordable(
+  wanted: readonly Start[],
+  record: CheckSubject["record"],
+  budget: RerunBudget,
+  part: number,
+): readonly Start[] {
   const { fills, instruments, barMs } = record;
-  const { pass, left, candlesPerClose } = budget;
-  if (wanted.reduce((sum, start) => sum + budget.costOf(start), 0) <= left) return wanted;
-  const fairSpan = Math.min(SHORT_START_BARS * candlesPerClose, SHORT_START_SHARE * pass);
-  const leastSpan = Math.max(fairSpan, START_SHARE_MIN * pass);
+  if (wanted.reduce((sum, start) => sum + budget.costOf(start), 0) <= part) return wanted;
+  const [{ fromMs: firstMs }] = wanted;
+  const fairSpan =
+    budget.costOf({ fromMs: firstMs, toMs: firstMs + SHORT_START_BARS * barMs }) - budget.costToStart(firstMs);
+  const leastSpan = Math.max(SPAN_COST_MIN, Math.min(fairSpan, SHORT_START_COST));
   const isActive = ({ fromMs, toMs }: Start): boolean => fills.some(({ timeMs }) => timeMs > fromMs && timeMs < toMs);
   const chosen: Start[] = [];
-  let forSpans = left;
+  let forSpans = part;
   for (const start of [...wanted.filter((each) => isActive(each)), ...wanted.filter((each) => !isActive(each))]) {
-    const rest = forSpans - budget.historyBefore(start.fromMs);
+    const rest = forSpans - budget.costToStart(start.fromMs);
     if (rest < (chosen.length + 1) * leastSpan) continue;
     chosen.push(start);
     forSpans = rest;

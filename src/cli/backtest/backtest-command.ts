@@ -1,4 +1,3 @@
-import { availableParallelism } from "node:os";
 import { basename } from "node:path";
 import { joinedPair } from "../../core/symbol-spelling.ts";
 import { arePairsOfCoins } from "../shell/next-step.ts";
@@ -144,7 +143,6 @@ export async function backtestCommand(
               inputs: { ...inputs, book, otherBooks },
               settings,
               show,
-              hasSpareCore: Math.min(options.workers ?? Infinity, availableParallelism()) > 1,
               onRun: (sofar, pending) => keep(sofar, pending).ctrlC,
               onDecision: advice?.onDecision,
               onDivided: isTold

@@ -6,6 +6,7 @@ import { TABLE_MS_MAX } from "../../agents/strategy/tables/table-source.ts";
 import type { Candles, SignalTable, WeightTable } from "../../agents/strategy/tables/table-rows.ts";
 import type {
   CallOptions,
+  CheckDepth,
   MadeTable,
   TableJob,
   TableOutcomes,
@@ -103,12 +104,12 @@ export class PythonTables implements TableSource {
     return table;
   }
 
-  check({ candles, ...job }: TableJob, { isThorough }: { readonly isThorough: boolean }): TableOutcomes {
+  check({ candles, ...job }: TableJob, depth: CheckDepth): TableOutcomes {
     const { parameters, startMs, ownColumns } = job;
     this.#choose(parameters, candles);
     const symbols = candles.map(({ symbol }) => symbol);
     const firstMs = candles.map(({ rowMs, closeMs }) => rowMs[closeMs.findIndex((ms) => ms > startMs)] ?? null);
-    const request = { kind: "check", parameters, symbols, firstMs, ownColumns, isThorough } as const;
+    const request = { kind: "check", parameters, symbols, firstMs, ownColumns, ...depth } as const;
     // The check keeps its own time.
     const { lookAhead, warmUp, usedColumns } = this.#requests.ask(request, Infinity).fields as TableOutcomes;
     return { lookAhead, warmUp, usedColumns };

@@ -3,8 +3,6 @@ import { defineAgent } from "../../../src/agents/define-agent.ts";
 import type { Market } from "../../../src/agents/market.ts";
 import type { RunningAgent } from "../../../src/agents/port.ts";
 import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
-import type { CheckSubject } from "../../../src/backtest/checks/subject.ts";
-import { memberChecks } from "../../../src/backtest/checks/without-members.ts";
 import { type BacktestOptions, runBacktest, runWithServices } from "../../../src/backtest/run-backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../../src/core/bar-interval.ts";
 import { barsOf, type Row } from "../../../src/testing/scripted-backtest.ts";
@@ -315,15 +313,4 @@ describe("a member whose data ends", () => {
   test("is not one that lasts as long as the others", () => {
     expect(saidWith(flat(9))).not.toContain("ends early");
   });
-});
-
-test("the reruns without a member keep to a budget, which a thorough check lifts", async () => {
-  const members = Object.fromEntries([..."abcdef"].map((name, at) => [name, acting({ 1: buy(3 - (at % 3)) })]));
-  const { record } = run(swarm(members), [100, 100, 110], { cash: 6_000 });
-  const subjectOf = (bars: number, isThorough = false) =>
-    ({ record: { ...record, counts: { ...record.counts, bars } }, isThorough }) as CheckSubject;
-  const namesOf = (subject: CheckSubject): string => Array.from(memberChecks(subject), ({ member }) => member).join("");
-  expect([subjectOf(100_000), subjectOf(1e7), subjectOf(1e7, true)].map(namesOf)).toEqual(["abcdef", "bcef", "abcdef"]);
-  expect(memberChecks(subjectOf(100_000))).toHaveLength(6);
-  expect((await memberChecks(subjectOf(1e7))[4].run()).finding?.sentence).toMatch(/6 members, only the 4 .*--check/);
 });

@@ -15,7 +15,7 @@ from ..look_ahead.columns import Columns, differences, silence
 from ..look_ahead.cuts import rows_to_cut_after
 from ..look_ahead.outside_data import files_read, variables_with_data
 from .candles import Candles, Cut, MarketRows, Numbers
-from .decisions import Decisions, decisions_of
+from .decisions import Decisions, decisions_of, whole_decisions_of
 from .table import Table
 
 SECONDS_MAX = 20.0
@@ -26,6 +26,11 @@ _THOROUGH_TIMES = 10
 _BEGINNINGS = (0.23, 0.41, 0.62, 0.83)
 """Where the frames end of which every row is compared, as shares of the traded rows."""
 _SYMBOLS_WITH_BEGINNINGS = 3
+_BRIEF_WINDOWS_MIN = 60
+_BRIEF_WINDOWS_OF_WEIGHTS_MIN = 12
+_BRIEF_ROW_SHARE = 0.2
+"""Under a budget, further windows together hold at most this share of all rows."""
+_BRIEF_BEGINNINGS = (0.03, 0.11)
 _STRAYS_TRACED_MAX = 20
 """Each costs a call on all rows up to it."""
 _LEAK_TOLERANCE = 1e-6
@@ -43,10 +48,19 @@ class Subject(NamedTuple):
 
 
 def check_table(
-    table: Table, subjects: Sequence[Subject], own_columns: Sequence[str], *, is_thorough: bool
+    table: Table,
+    subjects: Sequence[Subject],
+    own_columns: Sequence[str],
+    *,
+    is_thorough: bool,
+    budget_advice: str | None = None,
 ) -> dict[str, object]:
-    """The outcomes for look-ahead and for the warm-up, as the engine's TableOutcomes."""
-    trial = _Trial(table, len(subjects), _THOROUGH_TIMES if is_thorough else 1)
+    """The outcomes for look-ahead and for the warm-up, as the engine's TableOutcomes.
+
+    With `budget_advice` the check makes fewer and shorter calls, and its sentences end with that advice.
+    """
+    is_brief = budget_advice is not None
+    trial = _Trial(table, len(subjects), _THOROUGH_TIMES if is_thorough else 1, is_brief=is_brief)
     deadline = time.monotonic() + (math.inf if is_thorough else SECONDS_MAX)
     is_cut_short = False
     with silence(), files_read() as files:
@@ -63,6 +77,8 @@ def check_table(
     covered = ""
     if is_cut_short and trial.windows < trial.planned:
         covered = f" It stopped after {SECONDS_MAX:g} s, at {trial.windows} of {trial.planned}: --check lets it finish."
+    elif is_brief:
+        covered = f" It tried fewer and shorter frames than usual: {budget_advice}."
     outside = [*variables, *dict.fromkeys(files)]
     outcomes = {"lookAhead": trial.look_ahead(outside), "warmUp": trial.warm_up()}
     told = {
@@ -73,7 +89,7 @@ def check_table(
 
 
 class _Trial:
-    def __init__(self, table: Table, subjects: int, times: int) -> None:
+    def __init__(self, table: Table, subjects: int, times: int, *, is_brief: bool) -> None:
         self.table = table
         self.leak: str | None = None
         self.leaking_columns: dict[str, str] = {}
@@ -85,6 +101,7 @@ class _Trial:
         self.planned = 0
         self._subjects = subjects
         self._times = times
+        self._is_brief = is_brief
 
     def steps(self, subject: Subject, place: int) -> Iterator[None]:
         """Test one symbol, or all for weights, and pause after each call."""
@@ -93,10 +110,11 @@ class _Trial:
         first_row = max(warm_up, int(np.searchsorted(candles.row_ms, subject.first_ms)))
         if first_row >= len(candles) - 1:
             return
-        whole = decisions_of(self.table, candles, candles.whole)
+        whole = whole_decisions_of(self.table, candles)
         rows = self._rows_to_try(candles, whole, first_row)
         self.planned += len(rows)
-        for share in _BEGINNINGS if place < _SYMBOLS_WITH_BEGINNINGS * self._times else ():
+        beginnings = _BRIEF_BEGINNINGS if self._is_brief else _BEGINNINGS
+        for share in beginnings if place < _SYMBOLS_WITH_BEGINNINGS * self._times else ():
             last_row = first_row + int(share * (len(candles) - first_row))
             cut = self._compare_beginning(candles, whole, first_row, last_row)
             if cut is not None and not candles.is_wide:
@@ -142,6 +160,9 @@ class _Trial:
             count = max(_WINDOWS_OF_WEIGHTS_MIN, _WINDOWS // len(candles.symbols))
         else:
             count = max(_WINDOWS_OF_A_SYMBOL_MIN, _WINDOWS // self._subjects)
+        if self._is_brief:
+            least = _BRIEF_WINDOWS_OF_WEIGHTS_MIN if candles.is_wide else math.ceil(_BRIEF_WINDOWS_MIN / self._subjects)
+            count = min(count, max(least, int(_BRIEF_ROW_SHARE * len(candles) / self.table.window)))
         closes = pd.DataFrame(candles.whole.frame["close"]).iloc[first_row:, :1]
         events: Columns = {name: values[first_row:] for name, values in whole.events().items()}
         return [first_row + row for row in rows_to_cut_after(closes, events, self._times * count)]
@@ -155,9 +176,17 @@ class _Trial:
         difference = window.first_difference(whole, row, _WINDOW_TOLERANCE)
         if difference is None:
             return
-        if len(self.strays) < _STRAYS_TRACED_MAX:
+        if len(self.strays) < _STRAYS_TRACED_MAX and (
+            not self._is_brief or self._sees_later_rows(candles, window, row)
+        ):
             self._compare_beginning(candles, whole, first_row, row)
         self.strays.append(f"{difference.what} at {candles.index[row]}")
+
+    def _sees_later_rows(self, candles: Candles, window: Decisions, row: int) -> bool:
+        """Whether the window's last row changes when rows are added, which tells a leak from a lack of history."""
+        start = max(0, row + 1 - self.table.window)
+        longer = self._decisions(candles, candles.cut(start, min(len(candles), row + 1 + self.table.window)))
+        return longer is None or window.first_difference(longer, row, _LEAK_TOLERANCE) is not None
 
     def _compare_beginning(self, candles: Candles, whole: Decisions, first_row: int, last_row: int) -> Decisions | None:
         """Compute all rows up to one. They must not depend on those that follow."""

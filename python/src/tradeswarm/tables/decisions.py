@@ -44,7 +44,7 @@ class Decisions:
     def first_difference(self, whole: Decisions, from_row: int, tolerance: float) -> Difference | None:
         """Among its rows from that one on. Rows count from the first of all candles."""
         own = self._values[from_row - self._first_row :]
-        others = whole._values[from_row : from_row + len(own)]
+        others = whole._values[from_row - whole._first_row :][: len(own)]
         is_equal = (np.abs(own - others) <= tolerance * (np.abs(others) + tolerance)) | (
             np.isnan(own) & np.isnan(others)
         )
@@ -64,6 +64,13 @@ class Decisions:
 def decisions_of(table: Table, candles: Candles, cut: Cut) -> Decisions:
     rows = table.weights(candles, cut).rows if table.has_weights else table.signals(candles, cut)
     return Decisions(candles, cut.first_row, rows)
+
+
+def whole_decisions_of(table: Table, candles: Candles) -> Decisions:
+    """A slow function is not called again for the rows that the backtest has just had."""
+    if table.last_whole is not None and table.last_whole[0] is candles:
+        return Decisions(candles, 0, table.last_whole[1])
+    return decisions_of(table, candles, candles.whole)
 
 
 def _values_of(signals: Signals) -> Numbers:

@@ -144,7 +144,13 @@ class TableServer:
             subjects = [
                 Subject(self._candles_of([each]), ms) for each, ms in zip(request["symbols"], first_ms, strict=True)
             ]
-        return check_table(table, subjects, request["ownColumns"], is_thorough=request["isThorough"])
+        return check_table(
+            table,
+            subjects,
+            request["ownColumns"],
+            is_thorough=request["isThorough"],
+            budget_advice=request.get("budgetAdvice"),
+        )
 
     def _last_row(self, request: Any) -> dict[str, object]:
         """Take a page of new bars. After the last page, compute the window."""

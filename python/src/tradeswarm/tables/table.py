@@ -10,7 +10,7 @@ import pandas as pd
 from ..strategy.loading import check_parameters
 from ..strategy.pipe import fields
 from ..strategy.state import check_json
-from .candles import Candles, Cut
+from .candles import Candles, Cut, Numbers
 from .settings import ONLY_FOR_SIGNALS, check_instance, has_weights
 from .signals import Signals
 from .strategy import TableStrategy
@@ -33,6 +33,8 @@ class Table:
         """How many bars a desk gives it."""
         self.strategy = self.new_instance()
         """That of the last call."""
+        self.last_whole: tuple[Candles, Signals | Numbers] | None = None
+        """What the last call on all rows has given."""
         self._is_kept = is_kept
         self._is_used = False
         self._words = words_of(self.kind)
@@ -56,10 +58,16 @@ class Table:
 
     def signals(self, candles: Candles, cut: Cut) -> Signals:
         returned = self._call("signals", cut)
-        return Signals(returned, cut, candles.markets[0], refuses_near_misses=self.strategy._refuses_near_misses)
+        signals = Signals(returned, cut, candles.markets[0], refuses_near_misses=self.strategy._refuses_near_misses)
+        if cut is candles.whole:
+            self.last_whole = (candles, signals)
+        return signals
 
     def weights(self, candles: Candles, cut: Cut) -> Weights:
-        return weights_of(self._call("weights", cut), cut, candles.symbols)
+        weights = weights_of(self._call("weights", cut), cut, candles.symbols)
+        if cut is candles.whole:
+            self.last_whole = (candles, weights.rows)
+        return weights
 
     def _call(self, method: str, cut: Cut) -> object:
         if self._is_used and not self._is_kept:

@@ -50,6 +50,12 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+export interface CheckDepth {
+  readonly isThorough: boolean;
+  /** Set if the check must be brief. It ends the sentences that say so. */
+  readonly budgetAdvice?: string | undefined;
+}
+
 /** The function of a table's file, for a backtest. Each call waits for Python. @throws {UserError} if that fails */
 export interface TableSource {
   /** Whether the last failure was that of another variant than the one that was asked for. */
@@ -60,5 +66,5 @@ export interface TableSource {
   signals(parameters: unknown, candles: Candles, options: CallOptions & { readonly hasPlots: boolean }): SignalTable;
   weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable;
   /** Computes the tables again on what a desk would see. */
-  check(job: TableJob, options: { readonly isThorough: boolean }): TableOutcomes;
+  check(job: TableJob, depth: CheckDepth): TableOutcomes;
 }
