@@ -1,7 +1,7 @@
 """Runs the rule of sma-cross.ts in vectorbt: sma_cross.py vectorbt FILE_OR_FOLDER < [[fast, slow], ...].
 
-Prints CPU seconds, peak memory, and [closed trades, fees, profit] for each pair. Reading and the headline statistics
-are timed; the import and a first small run, which compiles, are not. Exits with 3 if the package is missing.
+Prints its times, peak memory, and [closed trades, fees, profit] for each pair. Reading and the headline statistics
+are timed. Only `whole` also has the import and a first small run, which compiles. Exits with 3 if the package is missing.
 """
 
 import importlib.util
@@ -38,6 +38,7 @@ def run(files, pairs, rows=None):
     return results
 
 
+clock_at_start = time.perf_counter()
 pairs, path = json.load(sys.stdin), pathlib.Path(sys.argv[2])
 if importlib.util.find_spec(sys.argv[1]) is None:
     sys.exit(3)
@@ -47,8 +48,9 @@ import vectorbt as vbt
 
 files = sorted(path.iterdir()) if path.is_dir() else [path]
 run(files[:3], pairs[:3], 500)
-start = time.process_time()
+start, clock_start = time.process_time(), time.perf_counter()
 results = run(files, pairs)
-seconds = time.process_time() - start
+whole = {"seconds": time.process_time(), "clockSeconds": time.perf_counter() - clock_at_start}
+compiled = {"seconds": time.process_time() - start, "clockSeconds": time.perf_counter() - clock_start}
 mib = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / (2**20 if sys.platform == "darwin" else 2**10)
-print(json.dumps({"seconds": seconds, "mib": mib, "results": results}))
+print(json.dumps({**compiled, "whole": whole, "mib": mib, "results": results}))

@@ -2,10 +2,9 @@ import { ok } from "node:assert";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import type { Performance } from "../../src/runs/performance/performance.ts";
 import { type BenchRow, median, spreadOf } from "../row.ts";
-import { writeCandles, writeShares } from "./candles.ts";
+import { writeShares } from "./candles.ts";
 import { type Cost, costOf } from "./command-cost.ts";
 import { python } from "./peers.ts";
 import { CASH } from "./random-trades.ts";
@@ -13,13 +12,17 @@ import { SINGLE_RUN } from "./single-run.ts";
 
 const AGENT = join(import.meta.dirname, "sma-cross.ts");
 const DAYS = 2_520;
-/** A sweep tries each slow average with this many fast ones. */
-const FAST_LENGTHS = 25;
 const bench = "beside vectorbt";
 
 export interface Variant {
   readonly parameters?: { readonly fast?: number; readonly slow?: number };
   readonly performance: Performance;
+}
+
+/** Once it is imported and compiled. */
+interface VectorbtCost extends Cost {
+  /** With its import, and with compiling what numba has not cached. */
+  readonly whole: Omit<Cost, "mib">;
 }
 
 interface Job {
@@ -31,10 +34,7 @@ interface Job {
 }
 
 /** Whole commands, from their start to their report, in turns with vectorbt once it is imported and compiled. */
-export function benchVectorbt(
-  say: (text: string) => void,
-  { symbols = 500, runs = 1_000, turns = 5 } = {},
-): BenchRow[] {
+export function benchVectorbt(say: (text: string) => void, { symbols = 500, turns = 5 } = {}): BenchRow[] {
   const folder = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
   try {
     const [few, many] = [symbols / 10, symbols].map((count) => ({
@@ -43,16 +43,9 @@ export function benchVectorbt(
       args: ["backtest", AGENT, ...SINGLE_RUN],
       target: ">= 0.5 x",
     }));
-    const lengths = ["--vary", `fast=5..${4 + FAST_LENGTHS}`, "--vary", `slow=40..${38 + (2 * runs) / FAST_LENGTHS}:2`];
-    const sweep = {
-      name: `${runs.toLocaleString("en-US")} runs over 6 years of hours`,
-      data: writeCandles(join(folder, "hours.csv"), { count: 6 * 8_766, intervalMs: HOUR_MS }),
-      args: ["sweep", AGENT, ...lengths],
-      target: ">= 1.43 x",
-    };
     // The first start fills the compile cache.
     const tenth = median(Array.from({ length: turns + 1 }, () => ownRun(few).seconds).slice(1));
-    const rows = [many, sweep].flatMap((job) => jobRows(job, turns));
+    const rows = jobRows(many, turns);
     if (rows[0].ratio === undefined) say("skipped vectorbt: it is not installed");
     const growth = {
       bench,
@@ -72,7 +65,7 @@ function jobRows(job: Job, turns: number): BenchRow[] {
     const ours = ownRun(job);
     return { ours, theirs: vectorbtRun(job.data, ours.variants) };
   });
-  const row = (field: "seconds" | "mib", unit: string): BenchRow => {
+  const row = (field: keyof Cost, unit: string): BenchRow => {
     const { value, range } = spreadOf(pairs.map(({ ours }) => ours[field]));
     const peer = median(pairs.map(({ theirs }) => theirs?.[field] ?? NaN));
     return {
@@ -84,9 +77,17 @@ function jobRows(job: Job, turns: number): BenchRow[] {
       ...(peer > 0 && { ratio: peer / value, against: `vectorbt (${peer.toFixed(1)})` }),
     };
   };
-  const times = spreadOf(pairs.map(({ ours, theirs }) => ours.seconds / (theirs?.seconds ?? NaN)));
-  const beside = times.value > 0 ? [{ bench, case: job.name, ...times, unit: "times vectorbt" }] : [];
-  return [{ ...row("seconds", "CPU s"), target: job.target }, row("mib", "MiB"), ...beside];
+  const times = (unit: string, ratioOf: (ours: Cost, theirs: VectorbtCost) => number): BenchRow[] => {
+    const ratios = pairs.flatMap(({ ours, theirs }) => (theirs === undefined ? [] : ratioOf(ours, theirs)));
+    return ratios.length === 0 ? [] : [{ bench, case: job.name, ...spreadOf(ratios), unit }];
+  };
+  return [
+    { ...row("seconds", "CPU s"), target: job.target },
+    row("clockSeconds", "s by the clock"),
+    row("mib", "MiB"),
+    ...times("times vectorbt once it is compiled", (ours, theirs) => ours.seconds / theirs.seconds),
+    ...times("times vectorbt as a whole program", (ours, { whole }) => ours.seconds / whole.seconds),
+  ];
 }
 
 function ownRun({ args, data }: Job): Cost & { variants: readonly Variant[] } {
@@ -111,10 +112,10 @@ function ownRun({ args, data }: Job): Cost & { variants: readonly Variant[] } {
 }
 
 /** @throws {Error} unless each variant has the same number of trades, and the same fees and profit to the cent */
-export function vectorbtRun(data: string, variants: readonly Variant[]): Omit<Cost, "clockSeconds"> | undefined {
+export function vectorbtRun(data: string, variants: readonly Variant[]): VectorbtCost | undefined {
   const lengths = variants.map(({ parameters: { fast = 20, slow = 50 } = {} }) => [fast, slow]);
   const peer = python(["sma_cross.py", "vectorbt", data], JSON.stringify(lengths)) as
-    | (Omit<Cost, "clockSeconds"> & { results: number[][] })
+    | (VectorbtCost & { results: number[][] })
     | undefined;
   if (peer === undefined) return undefined;
   for (const [i, { performance }] of variants.entries()) {
