@@ -56,15 +56,19 @@ export class DecimalScales {
   }
 
   /** An amount in the units of its column. */
-  scaled(amount: Amount, value: number, { instrument, quoteAsset }: Listed): bigint {
+  scaled(amount: Amount, value: number, { instrument, quoteAsset }: Listed): number | bigint {
     assert(Number.isSafeInteger(value), "an amount is a whole number of steps");
     const { scale } = this.#scales[amount];
-    if (amount === "money") return BigInt(value) * 10n ** BigInt(scale - this.#assets.assets[quoteAsset].decimals);
-    const grid = amount === "price" ? instrument.tick : instrument.lot;
+    const grid =
+      amount === "money"
+        ? { stepUnits: 1, scale: this.#assets.assets[quoteAsset].decimals }
+        : amount === "price"
+          ? instrument.tick
+          : instrument.lot;
     const factor = grid.stepUnits * 10 ** (scale - grid.scale);
     const product = value * factor;
     // Mostly all of it is exact in float64.
-    if (Number.isSafeInteger(factor) && Number.isSafeInteger(product)) return BigInt(product);
+    if (Number.isSafeInteger(factor) && Number.isSafeInteger(product)) return product;
     return BigInt(value) * BigInt(grid.stepUnits) * 10n ** BigInt(scale - grid.scale);
   }
 

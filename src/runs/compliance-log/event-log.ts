@@ -70,13 +70,10 @@ export class EventLog {
     row.listed = listed;
     if (this.#time.ns !== event.timeNs)
       this.#time = { ns: event.timeNs, text: formatTimeOfDay(this.#startNs + event.timeNs, TIME_DIGITS) };
-    row.values[SEQUENCE] = this.rowsInAll - 1;
-    row.values[TIME] = this.#time.text;
-    row.values[BASIS] = this.#basis;
-    for (const name in event) {
-      const place = columnPlace(name);
-      if (place >= 0) row.values[place] = event[name as keyof RunEvent] as LogRow["values"][number];
-    }
+    row.set(SEQUENCE, this.rowsInAll - 1);
+    row.set(TIME, this.#time.text);
+    row.set(BASIS, this.#basis);
+    for (const name in event) row.set(columnPlace(name), event[name as keyof RunEvent] as number | string | undefined);
     this.rows++;
     try {
       this.#writer.write(row);

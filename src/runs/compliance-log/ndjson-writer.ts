@@ -12,6 +12,12 @@ export interface ByteSink {
   discard(): void;
 }
 
+interface WrittenCell {
+  value: number | string | undefined;
+  listed: Listed | undefined;
+  text: string;
+}
+
 /** Text is handed on in pieces of at least so many characters. */
 const BUFFER_CHARS = 1 << 16;
 
@@ -26,6 +32,8 @@ export class NdjsonWriter implements LogWriter {
   readonly #sink: ByteSink;
   readonly #decimalsOf: (asset: number) => number;
   readonly #encoder = new TextEncoder();
+  /** By column. Most cells repeat the last one of their column. */
+  readonly #lastCells = COLUMNS.map((): WrittenCell => ({ value: undefined, listed: undefined, text: "" }));
   #text = "";
 
   /** @param options `decimalsOf` an asset's smallest unit; not needed where all amounts come as text */
@@ -35,13 +43,17 @@ export class NdjsonWriter implements LogWriter {
   }
 
   write(row: LogRow): void {
-    const { values, listed } = row;
+    const { listed } = row;
     let line = "";
-    for (let place = 0; place < values.length; place++) {
-      const value = values[place];
-      if (value === undefined) continue;
-      line += line === "" ? "{" : ",";
-      line += PREFIXES[place] + this.#valueText(TYPES[place], value, listed);
+    for (let place = row.placeAfter(-1); place >= 0; place = row.placeAfter(place)) {
+      const value = row.valueAt(place);
+      const last = this.#lastCells[place];
+      if (value !== last.value || listed !== last.listed) {
+        last.value = value;
+        last.listed = listed;
+        last.text = `,${PREFIXES[place]}${this.#valueText(TYPES[place], value, listed)}`;
+      }
+      line += line === "" ? `{${last.text.slice(1)}` : last.text;
     }
     this.#text += `${line}}\n`;
     if (this.#text.length >= BUFFER_CHARS) this.#flush();

@@ -1,6 +1,6 @@
 import type { FileMetaData } from "hyparquet";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 
 import { parseDecimal } from "../../core/decimal.ts";
 import { createInstrument } from "../../model/instrument.ts";
@@ -11,8 +11,9 @@ import { MemoryByteSink, exportTo, exportedRows } from "../../testing/exported-l
 import { RunsFolder } from "../../testing/recorded-run.ts";
 import { FEW, VENUE, scenarioOf } from "../../testing/scenario-text.ts";
 import { COLUMNS, columnPlace } from "../events/columns.ts";
-import { DecimalScales } from "./decimal-scales.ts";
+import { DecimalScales, widelyScaled } from "./decimal-scales.ts";
 import { LogRow } from "./log-row.ts";
+import { ParquetColumn } from "./parquet-column.ts";
 import { ParquetLogWriter } from "./parquet-writer.ts";
 
 const folder = new RunsFolder();
@@ -78,7 +79,7 @@ test("rows are handed on group by group, so that no export holds all of them", a
   const row = new LogRow();
   const rows = 201;
   for (let sequence = 0; sequence < rows; sequence++) {
-    row.values[columnPlace("sequence")] = sequence;
+    row.set(columnPlace("sequence"), sequence);
     writer.write(row);
     if (sequence === 100) expect(sink.pieces).toHaveLength(1);
   }
@@ -90,6 +91,49 @@ test("rows are handed on group by group, so that no export holds all of them", a
   expect(last).toEqual([{ sequence: BigInt(rows - 1) }]);
 });
 
+test("cells come back from any pattern of gaps and repeats, and the bounds of each group hold", async () => {
+  const sink = new MemoryByteSink();
+  const writer = new ParquetLogWriter(sink, { rowGroupRows: 21 });
+  const rows = Array.from({ length: 100 }, (_, at) => ({
+    sequence: at % 7 === 0 ? undefined : (at - 50) * (2 ** 40 + 1),
+    kind: at < 42 ? undefined : ["trade", "Zürich", "", "a\u{1F600}", "a\uFFFD"][at % (at < 63 ? 3 : 5)],
+    agent: at === 99 ? "last" : undefined,
+    venue: "XSIM",
+  }));
+  const row = new LogRow();
+  for (const cells of rows) {
+    row.clear();
+    for (const [name, value] of Object.entries(cells)) row.set(columnPlace(name), value);
+    writer.write(row);
+  }
+  writer.commit();
+  const file = sink.bytes.buffer;
+  expect(await parquetReadObjects({ file, columns: Object.keys(rows[0]) })).toEqual(
+    rows.map(({ sequence, kind = null, agent = null, venue }) => ({
+      sequence: sequence === undefined ? null : BigInt(sequence),
+      kind,
+      agent,
+      venue,
+    })),
+  );
+  const { columns } = parquetMetadata(file).row_groups[2];
+  expect(["sequence", "kind"].map((name) => columns[columnPlace(name)].meta_data?.statistics)).toMatchObject([
+    { null_count: 3n, min_value: -7n * (2n ** 40n + 1n), max_value: 12n * (2n ** 40n + 1n) },
+    { null_count: 0n, min_value: "", max_value: "trade" },
+  ]);
+});
+
+test("only filled cells are touched", () => {
+  using set = vi.spyOn(ParquetColumn.prototype, "set");
+  const row = new LogRow();
+  for (const place of [COLUMNS.length - 1, 0]) row.set(place, place === 0 ? 5 : "1.5");
+  new ParquetLogWriter(new MemoryByteSink()).write(row);
+  expect(set.mock.calls).toEqual([
+    [0, 5],
+    [0, widelyScaled("1.5")],
+  ]);
+});
+
 describe("decimals", () => {
   test("of grids that are far apart become 16 bytes wide, and stay exact", async () => {
     const { listed, assets } = listedOf("1000", "0.00000000000001");
@@ -98,8 +142,11 @@ describe("decimals", () => {
     const writer = new ParquetLogWriter(sink, { scales });
     const row = new LogRow();
     row.listed = listed;
-    row.values[COLUMNS.findIndex(({ name }) => name === "qty")] = Number.MAX_SAFE_INTEGER;
-    row.values[columnPlace("fee")] = -Number.MAX_SAFE_INTEGER;
+    row.set(
+      COLUMNS.findIndex(({ name }) => name === "qty"),
+      Number.MAX_SAFE_INTEGER,
+    );
+    row.set(columnPlace("fee"), -Number.MAX_SAFE_INTEGER);
     writer.write(row);
     writer.commit();
     const elements = parquetMetadata(sink.bytes.buffer).schema;

@@ -1,16 +1,18 @@
 import type { SchemaElement } from "hyparquet-writer";
-import { ByteWriter, ParquetWriter } from "hyparquet-writer";
+import { ByteWriter } from "hyparquet-writer";
+import { writeMetadata } from "hyparquet-writer/src/metadata.js";
 import type { Listed } from "../../model/listing.ts";
-import type { Column } from "../events/columns.ts";
+import type { Column, ColumnType } from "../events/columns.ts";
 import { COLUMNS } from "../events/columns.ts";
 import { type DecimalScales, WIDE_DECIMAL, widelyScaled } from "./decimal-scales.ts";
 import type { LogRow, LogWriter } from "./log-row.ts";
 import type { ByteSink } from "./ndjson-writer.ts";
+import { type Cell, ParquetColumn, type RowGroup } from "./parquet-column.ts";
 
 /** Rows that are gathered before they are written: what an export holds in memory. */
 const ROW_GROUP_ROWS = 16_384;
-
-type Cell = string | bigint | null;
+const MAGIC = Buffer.from("PAR1");
+const TYPES = COLUMNS.map(({ type }) => type);
 
 /**
  * Writes rows as a Parquet file: one column for each of the log's, null where a row has no value. Decimals are DECIMAL
@@ -20,31 +22,38 @@ export class ParquetLogWriter implements LogWriter {
   readonly #sink: ByteSink;
   readonly #scales: DecimalScales | undefined;
   readonly #rowGroupRows: number;
-  readonly #parquet: ParquetWriter;
-  #columns = newColumns();
+  readonly #schema: SchemaElement[];
+  readonly #columns: readonly ParquetColumn[];
+  /** Its offset counts the whole file, and it holds only what the sink has not had yet. */
+  readonly #file = new ByteWriter(1 << 20);
+  readonly #groups: RowGroup[] = [];
   #rows = 0;
 
   /** @param options without `scales`, all amounts come as decimal text */
   constructor(sink: ByteSink, options: { readonly scales?: DecimalScales; readonly rowGroupRows?: number } = {}) {
     const { scales, rowGroupRows = ROW_GROUP_ROWS } = options;
+    const elements = COLUMNS.map((one) => elementOf(one, scales));
     this.#sink = sink;
     this.#scales = scales;
     this.#rowGroupRows = rowGroupRows;
-    const schema = [{ name: "log", num_children: COLUMNS.length }, ...COLUMNS.map((one) => elementOf(one, scales))];
-    this.#parquet = new ParquetWriter({ writer: new SinkWriter(sink), schema, createdBy: "tradeswarm" });
+    this.#schema = [{ name: "log", num_children: COLUMNS.length }, ...elements];
+    this.#columns = elements.map((element) => new ParquetColumn(element, rowGroupRows));
+    this.#file.appendBytes(MAGIC);
   }
 
-  write({ values, listed }: LogRow): void {
-    for (let place = 0; place < values.length; place++) {
-      const value = values[place];
-      this.#columns[place].push(value === undefined ? null : this.#cell(place, value, listed));
-    }
+  write(row: LogRow): void {
+    for (let place = row.placeAfter(-1); place >= 0; place = row.placeAfter(place))
+      this.#columns[place].set(this.#rows, this.#cell(TYPES[place], row.valueAt(place), row.listed));
     if (++this.#rows === this.#rowGroupRows) this.#flush();
   }
 
   commit(): void {
     this.#flush();
-    void this.#parquet.finish();
+    const rows = this.#groups.reduce((sum, { num_rows }) => sum + num_rows, 0n);
+    const contents = { schema: this.#schema, num_rows: rows, row_groups: this.#groups };
+    writeMetadata(this.#file, { version: 2, created_by: "tradeswarm", metadata_length: 0, ...contents });
+    this.#file.appendBytes(MAGIC);
+    this.#handOn();
     this.#sink.commit();
   }
 
@@ -53,25 +62,30 @@ export class ParquetLogWriter implements LogWriter {
   }
 
   /** A value as Parquet keeps it: all numbers are whole numbers of something. */
-  #cell(place: number, value: number | string, listed: Listed | undefined): Cell {
-    const { type } = COLUMNS[place];
-    const isAmount = type === "price" || type === "qty" || type === "money";
-    if (typeof value === "string") return isAmount ? widelyScaled(value) : value;
-    return (isAmount && listed !== undefined ? this.#scales?.scaled(type, value, listed) : undefined) ?? BigInt(value);
+  #cell(type: ColumnType, value: number | string, listed: Listed | undefined): Cell {
+    if (type !== "price" && type !== "qty" && type !== "money") return value;
+    if (typeof value === "string") return widelyScaled(value);
+    return (listed && this.#scales?.scaled(type, value, listed)) ?? value;
   }
 
   #flush(): void {
     if (this.#rows === 0) return;
-    const columnData = COLUMNS.map(({ name }, place) => ({ name, data: this.#columns[place] }));
-    // The sink takes what it is given at once, so nothing is left to wait for.
-    void this.#parquet.write({ columnData, rowGroupSize: this.#rowGroupRows });
-    this.#columns = newColumns();
+    const start = this.#file.offset;
+    const columns = this.#columns.map((column) => column.flush(this.#file, this.#rows));
+    this.#groups.push({
+      columns,
+      num_rows: BigInt(this.#rows),
+      total_byte_size: columns.reduce((sum, { meta_data }) => sum + (meta_data?.total_uncompressed_size ?? 0n), 0n),
+      total_compressed_size: BigInt(this.#file.offset - start),
+    });
     this.#rows = 0;
+    this.#handOn();
   }
-}
 
-function newColumns(): Cell[][] {
-  return COLUMNS.map(() => []);
+  #handOn(): void {
+    this.#sink.write(this.#file.getBytes());
+    this.#file.index = 0;
+  }
 }
 
 function elementOf({ name, type }: Column, scales: DecimalScales | undefined): SchemaElement {
@@ -79,23 +93,4 @@ function elementOf({ name, type }: Column, scales: DecimalScales | undefined): S
   if (type === "int") return { ...optional, type: "INT64" };
   if (type === "text" || type === "json") return { ...optional, type: "BYTE_ARRAY", converted_type: "UTF8" };
   return { ...optional, ...(scales?.element(type) ?? WIDE_DECIMAL) };
-}
-
-/** Hands each row group on as soon as it is encoded. */
-class SinkWriter extends ByteWriter {
-  readonly #sink: ByteSink;
-
-  constructor(sink: ByteSink) {
-    super(1 << 20);
-    this.#sink = sink;
-  }
-
-  flush(): void {
-    this.#sink.write(this.getBytes());
-    this.index = 0;
-  }
-
-  override finish(): void {
-    this.flush();
-  }
 }
