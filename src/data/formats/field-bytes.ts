@@ -46,7 +46,7 @@ export function scanNumber(bytes: Buffer, from: number, decimalMark: number, row
   }
   // A quotient of two exact numbers is rounded correctly.
   const isExact = mantissa <= Number.MAX_SAFE_INTEGER && decimals < POWERS.length;
-  row[slot] = isExact ? mantissa / POWERS[decimals] : longNumber(bytes, from, at);
+  row[slot] = isExact ? mantissa / POWERS[decimals] : longNumber(bytes, from, at, decimals);
   return at;
 }
 
@@ -87,8 +87,49 @@ export function scanClock(bytes: Buffer, from: number, to: number): number {
   return to - from === 5 || to - from === 8 ? readClock(bytes, from, to) : NaN;
 }
 
-function longNumber(bytes: Buffer, from: number, to: number): number {
+/**
+ * pandas writes up to 17 digits, more than a float64 holds exactly. They are taken as the sum of two, and the quotient is
+ * corrected by its exact remainder. A string is needed only where the result lies next to the middle of two numbers.
+ */
+function longNumber(bytes: Buffer, from: number, to: number, decimals: number): number {
+  let high = 0;
+  let low = 0;
+  let lowScale = 1;
+  for (let at = from; at < to; at++) {
+    const digit = bytes[at] - ZERO;
+    // The decimal mark.
+    if (digit < 0) continue;
+    if (high < 1e14) high = high * 10 + digit;
+    else {
+      low = low * 10 + digit;
+      lowScale *= 10;
+    }
+  }
+  if (lowScale <= 1e8 && decimals < POWERS.length) {
+    const divisor = POWERS[decimals];
+    const dividend = high * lowScale;
+    const quotient = dividend / divisor;
+    const remainder = dividend - quotient * divisor - productError(quotient, divisor);
+    const correction = (remainder + (productError(high, lowScale) + low)) / divisor;
+    const value = quotient + correction * (1 + 1e-9);
+    if (value === quotient + correction * (1 - 1e-9)) return value;
+  }
   return Number(bytes.toString("latin1", from, to).replace(",", "."));
+}
+
+/** What rounding takes off the product of two numbers, exactly (Dekker, 1971). */
+function productError(a: number, b: number): number {
+  const aHigh = upperHalf(a);
+  const bHigh = upperHalf(b);
+  const aLow = a - aHigh;
+  const bLow = b - bHigh;
+  return aHigh * bHigh - a * b + aHigh * bLow + aLow * bHigh + aLow * bLow;
+}
+
+/** The first 26 bits of a number, so that a product of two halves is exact. */
+function upperHalf(value: number): number {
+  const spread = value * (2 ** 27 + 1);
+  return spread - (spread - value);
 }
 
 function readClock(bytes: Buffer, from: number, to: number): number {

@@ -1,5 +1,5 @@
 // The files of `runs/.trials/`: a log `NAME.ndjson` with a line for each trial, and `NAME.symbols.json` with its market.
-import { appendFileSync, existsSync, globSync, mkdirSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
@@ -47,7 +47,7 @@ export function appendToLog(log: TrialLog, lines: readonly string[]): void {
 /** By name. The market of an earlier release's log is found once, from this run or from the stored ones, and then kept. */
 function marketsOfLogs(log: TrialLog): Map<string, TriedMarket> {
   const cwd = readFolderOf(log);
-  const names = new Set(globSync("*.ndjson", { cwd }).map((file) => file.slice(0, NAME_LENGTH)));
+  const names = new Set(logFilesIn(cwd).map((file) => file.slice(0, NAME_LENGTH)));
   const markets = new Map<string, TriedMarket>();
   const lacking = new Map<string, string[]>();
   for (const name of [...names].sort()) {
@@ -66,7 +66,7 @@ function marketsOfLogs(log: TrialLog): Map<string, TriedMarket> {
 
 function linesOf(log: TrialLog, name: string): string[] {
   const cwd = readFolderOf(log);
-  const files = globSync(`${name}*.ndjson`, { cwd }).sort();
+  const files = logFilesIn(cwd).filter((file) => file.startsWith(name));
   return files.flatMap((file) => boundedFile(join(cwd, file), BytesMax.state).toString().split("\n"));
 }
 
@@ -98,4 +98,10 @@ function folderOf({ runs }: TrialLog): string {
 function readFolderOf(log: TrialLog): string {
   const url = storeUrlOf(folderOf(log));
   return url === undefined ? folderOf(log) : mirrorPath(url);
+}
+
+/** In order. `globSync` would cost a short backtest a hundredth of its time. */
+function logFilesIn(folder: string): string[] {
+  const names = statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(folder) : [];
+  return names.filter((name) => name.endsWith(".ndjson") && !name.startsWith(".")).sort();
 }

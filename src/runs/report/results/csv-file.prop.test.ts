@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RunsFolder } from "../../../testing/recorded-run.ts";
-import { type CsvFile, csvRow, writeCsv } from "./csv-file.ts";
+import { type CsvFile, csvRow, RepeatedCells, writeCsv } from "./csv-file.ts";
 
 const SAMPLES = { numRuns: 20_000, seed: 57 };
 
@@ -68,5 +68,14 @@ test("texts of any length are quoted and disarmed as in `csvRow`", async () => {
     ["x".repeat(200_000), "é".repeat(100_000), ...(await fc.sample(texts, SAMPLES))],
     (file, text) => file.text(text),
     (text) => csvRow([text]),
+  );
+});
+
+test("cells that are encoded once are written as any others", () => {
+  const texts = ["", "a", "abc", "four", "=1+1", 'a "b", c', "Zürich 😀", "x".repeat(131_040), "é".repeat(200_000)];
+  expectRows(
+    [...texts, ...texts.toReversed()],
+    (file, text) => file.repeated(new RepeatedCells([text, "b"])),
+    (text) => csvRow([text, "b"]),
   );
 });

@@ -21,6 +21,23 @@ const STARTS_FORMULA = Uint8Array.from({ length: 128 }, (_, code) =>
   Number(FORMULA_STARTS.includes(String.fromCharCode(code))),
 );
 
+/** The two digits of each number below 100, as they lie in memory. */
+const DIGIT_PAIRS = Uint16Array.from({ length: 100 }, (_, n) => ZERO + Math.floor(n / 10) + ((ZERO + (n % 10)) << 8));
+
+/** Cells that many rows have. They are encoded once, and copied four bytes at a time. */
+export class RepeatedCells {
+  readonly text: string;
+  readonly byteLength: number;
+  readonly words: Int32Array;
+
+  constructor(cells: readonly string[]) {
+    this.text = csvRow(cells);
+    this.byteLength = Buffer.byteLength(this.text);
+    const bytes = Buffer.from(`${this.text}\0\0\0`);
+    this.words = new Int32Array(Math.ceil(this.byteLength / 4)).map((_, word) => bytes.readInt32LE(4 * word));
+  }
+}
+
 export function csvRow(cells: readonly (string | number)[]): string {
   return cells.map((cell) => (typeof cell === "string" ? textCell(cell) : numberCell(cell))).join(",");
 }
@@ -60,11 +77,12 @@ export function writeCsv(path: string, head: readonly string[], fill: (file: Csv
 export class CsvFile {
   readonly #descriptor: number;
   readonly #bytes = Buffer.allocUnsafe(PIECE_BYTES);
+  readonly #view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, PIECE_BYTES);
   #length = 0;
   #isRowEmpty = true;
   /** The last time's day and its date. */
   #day = NaN;
-  #date = "";
+  readonly #date = new DataView(new ArrayBuffer(12));
 
   constructor(descriptor: number) {
     this.#descriptor = descriptor;
@@ -82,13 +100,24 @@ export class CsvFile {
     return this.#addText(text);
   }
 
+  repeated({ text, byteLength, words }: RepeatedCells): this {
+    this.#beginCell(byteLength);
+    if (byteLength >= PIECE_BYTES - SHORT_CELL_BYTES) return this.#addText(text);
+    const view = this.#view;
+    const start = this.#length;
+    for (let word = 0; word < words.length; word++) view.setInt32(start + 4 * word, words[word], true);
+    this.#length = start + byteLength;
+    return this;
+  }
+
   number(value: number): this {
     this.#beginCell(0);
     const size = Math.abs(value);
     if (size === 0) return this.#addByte(ZERO);
     if (!(size >= PLAIN_NUMBER_MIN && size < POWERS_OF_TEN[DIGITS])) return this.#addText(numberCell(value));
 
-    let decimals = 0;
+    // A number below 1e6 has at least eight decimals among its digits.
+    let decimals = size < 1e6 ? DIGITS - 6 : 0;
     while (size * POWERS_OF_TEN[decimals] < POWERS_OF_TEN[DIGITS - 1]) decimals++;
     const scaled = size * POWERS_OF_TEN[decimals];
     // The product's own rounding can reach a half, but never cross it. Only then is the last digit in doubt.
@@ -107,14 +136,19 @@ export class CsvFile {
     const day = Math.floor(wholeMs / DAY_MS);
     if (day !== this.#day) {
       this.#day = day;
-      this.#date = dateOfDay(day);
+      const date = dateOfDay(day);
+      for (let at = 0; at < date.length; at++) this.#date.setUint8(at, date.charCodeAt(at));
     }
     const clockMs = (wholeMs - day * DAY_MS) | 0;
     const seconds = (clockMs / 1_000) | 0;
-    this.#addIfPlain(this.#date);
-    this.#addByte(LETTER_T).#addDigits((seconds / 3_600) | 0, 2);
-    this.#addByte(COLON).#addDigits(((seconds / 60) | 0) % 60, 2);
-    this.#addByte(COLON).#addDigits(seconds % 60, 2);
+    const view = this.#view;
+    const start = this.#length;
+    for (let at = 0; at < 12; at += 4) view.setInt32(start + at, this.#date.getInt32(at, true), true);
+    view.setUint8(start + 10, LETTER_T);
+    view.setInt32(start + 11, DIGIT_PAIRS[(seconds / 3_600) | 0] | (COLON << 16), true);
+    view.setInt32(start + 14, DIGIT_PAIRS[((seconds / 60) | 0) % 60] | (COLON << 16), true);
+    view.setUint16(start + 17, DIGIT_PAIRS[seconds % 60], true);
+    this.#length = start + 19;
     if (clockMs % 1_000 !== 0) this.#addByte(POINT).#addDigits(clockMs % 1_000, 3);
     return this.#addByte(LETTER_Z);
   }
@@ -188,14 +222,15 @@ export class CsvFile {
 
   /** Adds an integer of 32 bits, padded with zeros to `count` digits. */
   #addDigits(integer: number, count: number): void {
-    const bytes = this.#bytes;
+    const view = this.#view;
     const start = this.#length;
     let rest = integer | 0;
-    for (let at = start + count - 1; at >= start; at--) {
-      const tens = (rest / 10) | 0;
-      bytes[at] = ZERO + rest - 10 * tens;
-      rest = tens;
+    for (let at = start + count - 2; at >= start; at -= 2) {
+      const hundreds = (rest / 100) | 0;
+      view.setUint16(at, DIGIT_PAIRS[rest - 100 * hundreds], true);
+      rest = hundreds;
     }
+    if (count % 2 === 1) view.setUint8(start, ZERO + rest);
     this.#length = start + count;
   }
 }

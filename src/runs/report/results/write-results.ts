@@ -12,7 +12,7 @@ import type {
   TrackRecord,
   WeightSeries,
 } from "../../performance/track-record.ts";
-import { type CsvFile, writeCsv } from "./csv-file.ts";
+import { type CsvFile, RepeatedCells, writeCsv } from "./csv-file.ts";
 import { resultsPage } from "./results-page.ts";
 import { type DatedTrade, RecordDays } from "../../performance/record-days.ts";
 import { withoutKnownSecrets } from "../../../store/keys/find-secrets.ts";
@@ -152,13 +152,17 @@ export function writeEquityTable(folder: string, record: TrackRecord, days: Reco
 }
 
 function writePlots(path: string, { lines, blocks }: PlotColumns, days: RecordDays): void {
+  const names = lines.map(({ agent, name }) => new RepeatedCells([agent, name]));
+  let lastDate = "";
+  let day = new RepeatedCells([lastDate]);
+  const addRow = (file: CsvFile, name: RepeatedCells, timeMs: number, value: number): void => {
+    const date = days.ofClose(timeMs);
+    if (date !== lastDate) day = new RepeatedCells([(lastDate = date)]);
+    file.time(timeMs).repeated(name).number(value).repeated(day).endRow();
+  };
   writeCsv(path, ["time", "agent", "name", "value", "tradingDay"], (file) => {
-    for (const { line, timeMs, value } of blocks) {
-      for (let row = 0; row < line.length; row++) {
-        const { agent, name } = lines[line[row]];
-        file.time(timeMs[row]).text(agent).text(name).number(value[row]).text(days.ofClose(timeMs[row])).endRow();
-      }
-    }
+    for (const { line, timeMs, value } of blocks)
+      for (let row = 0; row < line.length; row++) addRow(file, names[line[row]], timeMs[row], value[row]);
   });
 }
 
