@@ -2,7 +2,9 @@ import { spawnSync } from "node:child_process";
 import { UserError } from "../../core/errors.ts";
 import { LOAD_MS_MAX, pythonCommand } from "./python-process.ts";
 
-const SCRIPT = "from tradeswarm.strategy.packages import print_packages\nprint_packages()";
+/** By its path, since to import the rest of our package would take longer than the work. */
+const SCRIPT = `import runpy
+runpy.run_path(sys.path[0] + "/tradeswarm/strategy/packages.py")["print_packages"]()`;
 
 /** What a strategy's files import, by name, as the Python that would run them finds it. @throws {UserError} */
 export function pythonPackagesOf(files: readonly string[]): Record<string, string> {

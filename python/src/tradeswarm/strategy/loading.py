@@ -6,7 +6,8 @@ import inspect
 import os
 import sys
 from annotationlib import Format
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache
 from pathlib import Path
 from types import ModuleType
 
@@ -75,9 +76,7 @@ def check_parameters(kind: type[Strategy], parameters: Mapping[str, object]) -> 
         for name in sorted(parameters.keys() - set(names)):
             hint = "; give --limit positionsMax" if name == "max_open_trades" else _hint(name, names)
             raise TypeError(f"{kind.__name__} has no parameter {name}{hint}")
-    # An annotation may name what is imported only for a type checker.
-    signature = inspect.signature(kind.__init__, annotation_format=Format.STRING)
-    known = {} if kind.__init__ is object.__init__ else signature.parameters
+    known = _parameters_of(kind.__init__)
     takes_any = any(each.kind is each.VAR_KEYWORD for each in known.values())
     for name, value in parameters.items():
         if name not in known and not takes_any:
@@ -86,6 +85,12 @@ def check_parameters(kind: type[Strategy], parameters: Mapping[str, object]) -> 
         if name in known and isinstance(default := known[name].default, int | float) and isinstance(value, str):
             expected = "true or false" if isinstance(default, bool) else f"a number such as {default}"
             raise TypeError(f"{name}: expected {expected}, found the text {value!r}")
+
+
+@cache
+def _parameters_of(init: Callable[..., None]) -> Mapping[str, inspect.Parameter]:
+    # An annotation may name what is imported only for a type checker.
+    return {} if init is object.__init__ else inspect.signature(init, annotation_format=Format.STRING).parameters
 
 
 def _bases(value: object) -> tuple[type, ...]:

@@ -115,7 +115,9 @@ class Signals:
         given, index = self._columns[name], self._index
         if isinstance(given, pd.Series) and given.index is not index and not _is_counted(given.index):
             given = given if given.index.equals(index) else self._aligned(name, given, may_lack_rows)
-        values = np.asarray(given)
+        # NumPy would first ask a Series for three other ways to read it, which takes longer than most signals.
+        is_plain = isinstance(given, pd.Series) and isinstance(given.dtype, np.dtype)
+        values: NDArray[Any] = given.to_numpy() if is_plain else np.asarray(given)
         if values.shape == ():
             return np.full(len(index), values)
         if values.shape != (len(index),):
