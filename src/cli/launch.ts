@@ -9,6 +9,7 @@ import { logFormat, writeAsRecords } from "./shell/json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 import { keepPausesShort } from "./shell/collector-flags.ts";
 import { allowFreshStart, LEFT_STATE } from "./shell/fresh-start.ts";
+import { isSmallJob } from "./shell/small-job.ts";
 import type { Keeping } from "./trade/keep-desks.ts";
 import { avoidCompilerFault } from "../runs/compiler-fault.ts";
 import { decoderFor } from "../store/text-encoding.ts";
@@ -53,7 +54,11 @@ export async function launch(args: readonly string[], launcherEnv: NodeJS.Proces
     // What a strategy has left open must not keep the process alive.
     process.exit(0);
   }
-  keepPausesShort();
+  const agent = soleAgentOf(args);
+  if (agent === undefined) keepPausesShort();
+  // These two start on another core, while the engine loads.
+  else if (agent.endsWith(".py")) (await import("../runs/python/spare-python.ts")).startPythonEarly(agent);
+  else (await import("../runs/watchdog/watched-call.ts")).startWatchdog();
   if (!HAS_SUPERVISOR) allowFreshStart(launcherEnv);
   const code = await (await import("./main.ts")).main(args);
   if (LOADED_BROKERS.size > 0) setTimeout(() => process.exit(code), LEFT_OPEN_MS).unref();
@@ -65,6 +70,10 @@ function needsSupervisor(args: readonly string[]): boolean {
   if (HAS_SUPERVISOR || process.platform === "win32" || debuggerUrl() !== undefined) return false;
   // A child does not inherit the shell's `<(…)`.
   if (rest.some((arg) => arg === "--no-supervise" || /\/(?:dev|self)\/fd\//.test(arg))) return false;
+  // A thread of `--luck` that runs out of memory can take the process down.
+  if (command === "backtest" && !rest.some((arg) => arg.startsWith("--luck")) && isSmallJob(rest)) return false;
+  // A strategy in Python cannot crash this process.
+  if (command === "sweep" && soleAgentOf(args)?.endsWith(".py") === true && isSmallJob(rest)) return false;
   if (!RESTARTABLE.has(command)) return soleAgentOf(args) !== undefined;
   // Otherwise it only starts the desk's process, which gets a supervisor of its own.
   if (command === "live" && !rest.some((arg) => DESK_PROCESS.test(arg))) return false;

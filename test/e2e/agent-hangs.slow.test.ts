@@ -287,8 +287,13 @@ if (process.platform === "linux") {
 const rows = [1, 2, 3, 4].map((day) => `2024-01-0${day},10,11,9,10,5\n`);
 writeFileSync(join(folder.path, "bars.csv"), `date,open,high,low,close,volume\n${rows.join("")}`);
 
+/** Makes a backtest a large job, which has a supervisor. */
+const AS_LARGE = ["--extra-data", "large.csv"];
+const minutes = Array.from({ length: 600_000 }, (_, minute) => `${1_700_000_000 + 60 * minute},1000\n`);
+writeFileSync(join(folder.path, "large.csv"), `time,mood\n${minutes.join("")}`);
+
 test.each([
-  [["backtest"], "'x'.repeat(3e8).split('')"],
+  [["backtest", ...AS_LARGE], "'x'.repeat(3e8).split('')"],
   [["sweep", "--vary", "n=1,2"], "'x'.repeat(3e8).split('')"],
   [["sweep", "--vary", "n=1,2"], "for (const kept = []; ; ) if (kept.length < 300) kept.push(Buffer.alloc(1e7, 1))"],
 ])("%j names an agent that runs out of memory in %s", async (args, act) => {
@@ -303,7 +308,7 @@ test.each([
 
 test.each([
   ["backtest", WAIT, []],
-  ["backtest", BLOCK, []],
+  ["backtest", BLOCK, AS_LARGE],
   ["sweep", WAIT, ["--vary", "n=1,2"]],
   ["sweep", BLOCK, ["--vary", "n=1,2"]],
 ])("%s names an agent that blocks in %s, and obeys Ctrl-C", async (command, act, flags) => {
@@ -319,4 +324,35 @@ test.each([
   await run.logs(/acting/);
   run.child.kill("SIGINT");
   expect((await run.ended).code ?? run.child.signalCode).toBe(command === "sweep" ? 130 : "SIGINT");
+});
+
+const onBar = (act: string): string => `export default () => ({ kept: [], onBar() { ${act}; } });`;
+const LATE = /not return within 1s/;
+
+test.each([
+  ["a loop", onBar("for (;;);"), LATE],
+  ["a loop at the top of its file", `for (;;);\n${onBar("")}`, /the import of its file did not return/],
+  ["a regular expression", onBar(`/^(a+)+$/.test("a".repeat(60) + "b")`), LATE],
+  ["Atomics.wait", onBar("Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"), LATE],
+])("a small backtest, which has no supervisor, ends %s", async (_, source, reason) => {
+  writeFileSync(join(folder.path, "small.mjs"), source);
+  const { code, stderr } = await start("backtest", "small.mjs", "--data", "bars.csv", "--timeout", "1s").ended;
+  expect(stderr).toMatch(reason);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/error: small/)]);
+});
+
+test("a small backtest is one process, names a strategy that blocks in the system, and is killed", async () => {
+  const act = `console.error("parent", process.ppid); process.getBuiltinModule("fs").${BLOCK}`;
+  writeFileSync(join(folder.path, "small.mjs"), onBar(act));
+  const run = start("backtest", "small.mjs", "--data", "bars.csv", "--timeout", "1s");
+  const { stderr } = await run.ended;
+  expect(stderr).toContain(`parent ${process.pid}`);
+  expect(stderr).toContain("error: small does not return and cannot be interrupted");
+  expect(run.child.signalCode).toBe("SIGKILL");
+});
+
+test("a small backtest names a strategy that hoards memory", async () => {
+  writeFileSync(join(folder.path, "small.mjs"), onBar("this.kept.push(new Array(200_000).fill(0.5))"));
+  const { code, stderr } = await start("backtest", "small.mjs", "--data", "sample:random", "--no-check").ended;
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/error: small failed .*out of memory/)]);
 });

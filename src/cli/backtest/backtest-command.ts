@@ -18,7 +18,7 @@ import type { Results } from "../../runs/performance/results.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { keepYoungGenerationSmall, withYoungObjects } from "../shell/collector-flags.ts";
+import { keepYoungGenerationSmall, withBacktestFlags } from "../shell/collector-flags.ts";
 import { onInterrupt, READER_GONE } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
@@ -136,7 +136,7 @@ export async function backtestCommand(
     };
     let checked =
       options.queueUrl === undefined
-        ? await withYoungObjects(() =>
+        ? await withBacktestFlags(barsOf(inputs), () =>
             runChecked({
               ...checks,
               file,
@@ -209,6 +209,10 @@ export async function backtestCommand(
   } finally {
     bar.clear();
   }
+}
+
+function barsOf({ bars, others, book }: BacktestInputs): number {
+  return book === undefined ? others.reduce((sum, { count }) => sum + count, bars.count) : Infinity;
 }
 
 function goOn(): void {

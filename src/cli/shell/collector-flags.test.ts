@@ -33,6 +33,16 @@ test("V8 knows the flags of a sweep, and a backtest starts without any", () => {
   expect(outputOf(program, collectorFlagsFor("backtest"))).toBe(plain);
 });
 
+test("a backtest's flags are taken back, so that its code can be kept", () => {
+  const program = `
+    import { cachedDataVersionTag as tag } from "node:v8";
+    import { withBacktestFlags } from ${MODULE};
+    const tags = [tag()];
+    for (const bars of [1_000, Infinity]) tags.push(await withBacktestFlags(bars, tag), tag());
+    console.log(tags.map((each) => tags.indexOf(each)).join());`;
+  expect(outputOf(program)).toBe(HAS_FLAGS ? "0,1,0,3,0\n" : "0,0,0,0,0\n");
+});
+
 test("the young generation stops growing, however much survives", () => {
   const program = `
     import { getHeapSpaceStatistics as spaces } from "node:v8";

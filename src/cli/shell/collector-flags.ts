@@ -5,6 +5,14 @@ import { saveCompiledCode } from "../../runs/compile-cache.ts";
 const DELAY_MS = 5_000;
 /** V8's flags change between major versions of Node, and an unknown one prints an error. */
 const HAS_FLAGS = process.versions.node.startsWith("26.");
+/**
+ * A portfolio's past and its setup last for a while, from which V8 concludes that all later bars and orders will, and makes
+ * them where only a full collection finds them. That costs a backtest of 500 files up to a twentieth of its time.
+ */
+const YOUNG_OBJECTS = { set: "--no-allocation-site-pretenuring", usual: "--allocation-site-pretenuring" };
+/** V8's best compiler takes longer than a short run can win back. With this, only a strategy's own heavy loops reach it. */
+const LATE_TURBOFAN = { set: "--invocation-count-for-turbofan=300000", usual: "--invocation-count-for-turbofan=16000" };
+const SHORT_RUN_BARS = 200_000;
 
 /**
  * V8 compacts the heap of a process that seems idle to it, as a desk that trades in real time does, and stops it for up
@@ -36,17 +44,16 @@ export function collectorFlagsFor(command: string): string[] {
 }
 
 /**
- * A portfolio's past and its setup last for a while, from which V8 concludes that all later bars and orders will, and makes
- * them where only a full collection finds them. That costs a backtest of 500 files up to a twentieth of its time. The flag is
- * taken back because the compile cache of later imports depends on it.
+ * Runs a backtest and its checks under V8's flags for that. They are taken back, because the caches of code depend on them.
+ * @param bars of all its series; Infinity for a recording of books
  */
-export async function withYoungObjects<Result>(work: () => Promise<Result>): Promise<Result> {
-  if (!HAS_FLAGS) return work();
-  setFlagsFromString("--no-allocation-site-pretenuring");
+export async function withBacktestFlags<Result>(bars: number, work: () => Promise<Result>): Promise<Result> {
+  const changes = HAS_FLAGS ? [YOUNG_OBJECTS, ...(bars < SHORT_RUN_BARS ? [LATE_TURBOFAN] : [])] : [];
+  for (const { set } of changes) setFlagsFromString(set);
   try {
     return await work();
   } finally {
-    setFlagsFromString("--allocation-site-pretenuring");
+    for (const { usual } of changes) setFlagsFromString(usual);
   }
 }
 

@@ -4,7 +4,7 @@ import type { MessagePort } from "node:worker_threads";
 import { sharedCompileCache } from "../compile-cache.ts";
 import { LOOK_MS } from "./python-process.ts";
 import type { PythonCommand } from "./python-process.ts";
-import type { PipePaths, ThreadJob } from "./python-thread.ts";
+import type { ThreadJob } from "./python-thread.ts";
 
 /** A line of JSON, or in a list a line that the strategy has printed. */
 export type PythonMessage = string | readonly [printed: string];
@@ -26,15 +26,14 @@ export class ThreadChannel implements PythonChannel {
   readonly #port: MessagePort;
   readonly #bell = new Int32Array(new SharedArrayBuffer(4));
 
-  /** @param pipes if given, the process talks through these, and this channel tells only of its start and its end */
-  constructor(command: PythonCommand, pipes?: PipePaths) {
+  constructor(command: PythonCommand) {
     thread ??= new Worker(new URL(`./python-thread${extname(import.meta.url)}`, import.meta.url), {
       execArgv: [],
       env: { NODE_COMPILE_CACHE: sharedCompileCache() },
     });
     thread.unref();
     const { port1, port2 } = new MessageChannel();
-    const job: ThreadJob = { command, pipes, port: port2, bell: this.#bell };
+    const job: ThreadJob = { command, port: port2, bell: this.#bell };
     thread.postMessage(job, [port2]);
     this.#port = port1;
     abandoned.register(this, port1);

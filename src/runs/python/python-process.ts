@@ -17,8 +17,6 @@ const MARK = "\0tradeswarm\0";
 export const GOES_ON = "+";
 /** A wait for Python is interrupted this often, so that the watchdog can end it. */
 export const LOOK_MS = 20;
-/** Interrupts the wait for a named pipe. It occurs in no text in UTF-8. */
-export const WAKE_BYTE = 0xff;
 const GIB = 1024 * 1024 * 1024;
 /** A desk runs for months, and may have a process for each of many agents. */
 export const DESK_PYTHON_BYTES_MAX: number = 2 * GIB;
@@ -75,7 +73,7 @@ function statedBytesMax(env: NodeJS.ProcessEnv): number | undefined {
   throw new UserError(`TRADESWARM_PYTHON_GIB: expected a number of GiB, such as 8, found ${stated}`);
 }
 
-function endText(code: number | null, signal: string | null, env: NodeJS.ProcessEnv): string {
+export function endText(code: number | null, signal: string | null, env: NodeJS.ProcessEnv): string {
   if (code !== MEMORY_EXIT_CODE) return `its Python process has ended with ${signal ?? `code ${code}`}`;
   const gib = Number((Number(env["TRADESWARM_PYTHON_BYTES_MAX"]) / GIB).toFixed(2));
   return `its Python process has taken more than ${gib} GiB of memory: keep less between calls, or raise TRADESWARM_PYTHON_GIB`;
@@ -87,24 +85,11 @@ export interface PythonListener {
   onPrint(line: string): void;
 }
 
-/** @param onEnd hears once why the process has ended, or has not started */
-export function spawnPython(
-  { program, args, env, folder }: PythonCommand,
-  stdio: StdioOptions,
-  onEnd: (failure: string) => void,
-): ChildProcess {
+/** The child has no pid if it has not started. */
+export function spawnPython({ program, args, env, folder }: PythonCommand, stdio: StdioOptions): ChildProcess {
   // In a group of its own, Ctrl-C does not end it before the desk has stopped.
   const child = spawn(program, args, { cwd: folder, env, stdio, detached: process.platform !== "win32" });
-  let hasEnded = false;
-  const end = (failure: string): void => {
-    if (!hasEnded) onEnd(failure);
-    hasEnded = true;
-  };
-  child.on("error", ({ message }) =>
-    end(`Python cannot be started (${message}): install Python 3.14 or newer, or name it in TRADESWARM_PYTHON`),
-  );
-  child.on("close", (code, signal) => end(endText(code, signal, env)));
-  return child;
+  return child.on("error", () => undefined);
 }
 
 /** Splits what Python writes into its replies and the strategy's prints. */
@@ -126,7 +111,11 @@ export class PythonProcess {
   #failure: string | undefined;
 
   constructor(command: PythonCommand, listener: PythonListener) {
-    const child = spawnPython(command, "pipe", (failure) => this.kill(failure)) as ChildProcessWithoutNullStreams;
+    const child = spawnPython(command, "pipe") as ChildProcessWithoutNullStreams;
+    child.on("error", ({ message }) =>
+      this.kill(`Python cannot be started (${message}): install Python 3.14 or newer, or name it in TRADESWARM_PYTHON`),
+    );
+    child.on("close", (code, signal) => this.kill(endText(code, signal, command.env)));
     this.#child = child;
     this.#listener = listener;
     // A broken pipe is reported as the end of the process.

@@ -46,10 +46,26 @@ interface Later {
 /** The oldest first. */
 const spares = new Set<Spare>();
 let later: Later | undefined;
+/** A process that has begun to import its libraries, and has had no run yet. */
+let early: Omit<Spare, "timer"> | undefined;
 
 process.once("exit", () => {
   for (const spare of spares) take(spare).close(ENDING_MS);
 });
+
+/** Lets Python import a strategy's libraries while this process loads the engine. Whatever is wrong shows at the run. */
+export function startPythonEarly(path: string): void {
+  if (process.platform !== "linux") return;
+  try {
+    const libraries = sureImportsOf(path);
+    const command = pythonCommand(path, process.env, SERVE_RUNS);
+    const channel = PipeChannel.open(command);
+    channel?.send(JSON.stringify({ libraries }));
+    early = channel && { key: keyOf(command), channel };
+  } catch {
+    // The file cannot be read, or a variable is wrong.
+  }
+}
 
 export function processFor(path: string): RunProcess {
   const libraries = librariesOf(path);
@@ -97,7 +113,7 @@ function librariesOf(path: string): string[] {
 
 function forkingProcess(command: PythonCommand): RunProcess | undefined {
   const key = keyOf(command);
-  const channel = reused(key) ?? PipeChannel.open(command);
+  const channel = takeEarly(key) ?? reused(key) ?? PipeChannel.open(command);
   return channel && { channel, end: (isIdle) => (isIdle ? keep(key, channel) : channel.close()) };
 }
 
@@ -118,10 +134,16 @@ function keep(key: string, channel: PipeChannel): void {
   const [oldest] = spares;
   if (spares.size === SPARES_MAX) take(oldest).close();
   channel.send(JSON.stringify({ kind: "close" }));
-  channel.setMode("set aside");
   const timer = later === undefined ? setTimeout(() => take(spare).close(), SPARE_MS).unref() : undefined;
   const spare = { key, channel, timer };
   spares.add(spare);
+}
+
+function takeEarly(key: string): PipeChannel | undefined {
+  if (early?.key !== key) return undefined;
+  const { channel } = early;
+  early = undefined;
+  return channel;
 }
 
 function reused(key: string): PipeChannel | undefined {
@@ -152,6 +174,5 @@ function isAlive(channel: PipeChannel): boolean {
 function take(spare: Spare): PipeChannel {
   spares.delete(spare);
   clearTimeout(spare.timer);
-  spare.channel.setMode("in use");
   return spare.channel;
 }

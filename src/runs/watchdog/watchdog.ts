@@ -24,6 +24,20 @@ export const BACKTEST_ISOLATION: Isolation = {
   watchdog: { watch: (name, onSlow) => watch(name, onSlow, { isSynchronous: true }) },
 };
 
+const UNWATCHED: Watch = {
+  run: (_timeoutNs, code, self, first, second) => code.call(self, first, second),
+  throwIfFailed: () => undefined,
+  onFailure: () => undefined,
+  shield: () => undefined,
+  unshield: () => undefined,
+};
+
+/** A table's code runs in Python, and each call to it has its own time limit. So a backtest of it needs no watchdog. */
+export const TABLE_ISOLATION: Isolation = { ...RUN_ISOLATION, watchdog: { watch: () => UNWATCHED } };
+
+/** By name. A backtest is never started again, so its runs need not be told apart. */
+const subjectsOfBacktests = new Map<string, number>();
+
 interface WatchOptions {
   readonly isSynchronous?: boolean;
   readonly isOnDesk?: boolean;
@@ -46,7 +60,9 @@ class AgentWatch implements Watch {
 
   constructor(name: string, onSlow: (() => void) | undefined, options: WatchOptions) {
     const { isSynchronous = false, isOnDesk = false, timeoutFactor = 1 } = options;
-    const owner = new CodeOwner(name, register({ name, isOnDesk }));
+    const subject = (isSynchronous ? subjectsOfBacktests.get(name) : undefined) ?? register({ name, isOnDesk });
+    if (isSynchronous) subjectsOfBacktests.set(name, subject);
+    const owner = new CodeOwner(name, subject);
     owner.isSynchronous = isSynchronous;
     this.#owner = owner;
     this.#culprit = CULPRITS.find((each) => each.name === name && (isOnDesk || each.subject === owner.subject));

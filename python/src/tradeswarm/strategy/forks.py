@@ -1,7 +1,8 @@
 """Serves one backtest after another, each in a fresh copy of this process. It never imports a strategy itself.
 
 Before each run the engine sends an order, a line of JSON with the strategy's `path`, the working `folder`, and the
-`libraries` to import ahead. The engine's side is src/runs/python/spare-python.ts.
+`libraries` to import ahead. An order without a path only names libraries, for a run that is yet to come.
+The engine's side is src/runs/python/spare-python.ts.
 """
 
 import importlib
@@ -19,6 +20,10 @@ from .libraries import Libraries
 from .pipe import GRACE_SECONDS, MARK
 from .process import serve
 
+_WAKE_BYTE = b"\xff"
+_LAST_BYTE = b"\xfe"
+_LOOK_SECONDS = 0.02
+"""See src/runs/python/pipe-channel.ts."""
 _REPORT_BYTES_MAX = 4096
 """A pipe takes this much without a reader."""
 
@@ -28,10 +33,12 @@ def serve_runs() -> None:
     libraries = Libraries()
     learned: list[str] = []
     while (order := _next_order()) is not None:
-        if "path" not in order:
+        if not order:
             _say_ready()
             continue
         libraries.import_ahead([*order["libraries"], *learned])
+        if "path" not in order:
+            continue
         sys.stdout.flush()
         closed_reader, closed_writer = os.pipe()
         copy = os.fork()
@@ -41,7 +48,7 @@ def serve_runs() -> None:
                 _report_closing(closed_writer, libraries.imported_by_run())
             return
         os.close(closed_writer)
-        _, status = os.waitpid(copy, 0)
+        status = _wake_engine_until_end(copy)
         report = os.read(closed_reader, _REPORT_BYTES_MAX) if _has_data(closed_reader) else b""
         os.close(closed_reader)
         if not report:
@@ -52,7 +59,7 @@ def serve_runs() -> None:
 
 
 def serve_one_run() -> None:
-    """For systems without a safe fork. An order without a path only names libraries, for a run that is yet to come."""
+    """For systems without a safe fork."""
     libraries = Libraries()
     while (order := _next_order()) is not None:
         if "path" in order:
@@ -72,6 +79,24 @@ def _serve_run(order: Any, libraries: Libraries) -> bool:
     return serve(order["path"])
 
 
+def _wake_engine_until_end(copy: int) -> int:
+    """The engine's read has no time limit, so a byte ends it now and then. Return the status of the copy."""
+    # Windows has neither.
+    import fcntl
+    import termios
+
+    # Only now, because the copy would inherit the mask. An end before this line is found by the first `waitpid`.
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])
+    while (ending := os.waitpid(copy, os.WNOHANG))[0] == 0:
+        # While anything is unread, the engine is not waiting, and the pipe must not fill.
+        if not any(fcntl.ioctl(1, termios.FIONREAD, bytes(4))):
+            _tell_engine(_WAKE_BYTE)
+        signal.sigtimedwait([signal.SIGCHLD], _LOOK_SECONDS)
+    signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+    _tell_engine(_LAST_BYTE)
+    return ending[1]
+
+
 def _report_closing(closed_writer: int, imported: list[str]) -> None:
     """Tell the parent that the run has ended well, and what to import ahead of the next one."""
     os.write(closed_writer, " ".join(["", *imported, ""]).encode()[:_REPORT_BYTES_MAX])
@@ -82,9 +107,13 @@ def _report_closing(closed_writer: int, imported: list[str]) -> None:
 
 
 def _say_ready() -> None:
-    """After each run, and as the answer to an order without a path."""
+    """After each run, and as the answer to an empty order."""
+    _tell_engine(MARK + b'{"isReady":true}\n')
+
+
+def _tell_engine(text: bytes) -> None:
     with suppress(BrokenPipeError):
-        os.write(1, MARK + b'{"isReady":true}\n')
+        os.write(1, text)
 
 
 def _next_order() -> Any:

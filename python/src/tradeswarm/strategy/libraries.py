@@ -25,6 +25,8 @@ class Libraries:
 
     def import_ahead(self, names: Iterable[str]) -> None:
         """Names of other packages are left to the strategy. So is an import that fails, which it then reports."""
+        # An import makes no garbage that is worth the search.
+        gc.disable()
         for name in names:
             if _is_shared(name) and name not in self._tried:
                 self._tried.add(name)
@@ -33,6 +35,7 @@ class Libraries:
         self._modules = dict(sys.modules)
         # A collection would touch every object, and so make the system copy its page.
         gc.freeze()
+        gc.enable()
 
     def prepare_run(self, strategy: Path) -> None:
         """In a copy: undo what a process that has imported nothing would not have."""
