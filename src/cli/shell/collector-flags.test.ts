@@ -23,14 +23,14 @@ test("V8 knows the flag, and gets it only after the delay", () => {
   expect(outputOf(program)).toBe(`false\n${HAS_FLAGS}\n`);
 });
 
-// V8 chooses the time of a collection by the machine's speed, so here too only the flag is checked.
-test("V8 knows the flags of a sweep, and a backtest starts without any", () => {
+test("a sweep starts with a larger young generation, and can use the same cached code", () => {
   const program = `
-    import { cachedDataVersionTag as tag } from "node:v8";
-    console.log(tag());`;
+    import { cachedDataVersionTag as tag, getHeapSpaceStatistics as spaces } from "node:v8";
+    const young = spaces().find((space) => space.space_name === "new_space");
+    console.log(tag(), young.space_used_size + young.space_available_size > 24 * 2 ** 20);`;
   const plain = outputOf(program);
-  expect(outputOf(program, collectorFlagsFor("sweep")) !== plain).toBe(HAS_FLAGS);
-  expect(outputOf(program, collectorFlagsFor("backtest"))).toBe(plain);
+  expect(plain).toContain("false");
+  expect(outputOf(program, collectorFlagsFor("sweep"))).toBe(plain.replace("false", String(HAS_FLAGS)));
 });
 
 test("a backtest's flags are taken back, so that its code can be kept", () => {

@@ -36,11 +36,11 @@ export function optimizeEarly(): void {
 }
 
 /**
- * V8's flags for the process of a command. Each full collection in a sweep's thread drops the compiled code that knew an
- * earlier run's objects, so they come only once the heap has 128 MiB. That saves a tenth of a sweep's time.
+ * V8's flags for the supervised process of a command that makes many runs. In a young generation of 64 MB, more of a run's
+ * objects die before they are moved. Unlike the flags of the old generation, this one leaves the caches of code valid.
  */
 export function collectorFlagsFor(command: string): string[] {
-  return HAS_FLAGS && ["sweep", "stress", "--for-notebook"].includes(command) ? ["--initial-old-space-size=128"] : [];
+  return HAS_FLAGS && ["sweep", "--for-notebook"].includes(command) ? ["--min-semi-space-size=32"] : [];
 }
 
 /**

@@ -55,9 +55,11 @@ export function pythonCommand(
   return {
     program: env["TRADESWARM_PYTHON"] || (process.platform === "win32" ? "python" : "python3"),
     args: ["-c", BOOT + script, join(import.meta.dirname, "../../../python/src"), original],
-    // Otherwise a set of symbols would have another order in each run.
     env: {
+      // Otherwise a set of symbols would have another order in each run.
       PYTHONHASHSEED: "0",
+      // NumPy's idle threads would each spin for tens of milliseconds after the import. This is 2 ** 20 cycles.
+      OPENBLAS_THREAD_TIMEOUT: "20",
       ...Object.fromEntries(inherited),
       ...keptEnv,
       TRADESWARM_PYTHON_BYTES_MAX: String(Math.round(bytesMax)),

@@ -9,7 +9,9 @@ import { sureImportsOf } from "./python-modules.ts";
 import { pythonCommand } from "./python-process.ts";
 import type { PythonCommand } from "./python-process.ts";
 
-const SERVE_RUNS = `from tradeswarm.strategy.forks import serve_runs
+/** `import_ahead` turns the collector on again. */
+const SERVE_RUNS = `import gc; gc.disable()
+from tradeswarm.strategy.forks import serve_runs
 serve_runs()`;
 const SERVE_ONE_RUN = `from tradeswarm.strategy.forks import serve_one_run
 serve_one_run()`;
