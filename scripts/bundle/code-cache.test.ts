@@ -19,7 +19,7 @@ beforeEach(() => {
 /** @returns the path of the only cache */
 function written(): string {
   new CodeCache(folder).write(KEY, () => CODE);
-  expect(new CodeCache(folder).read(KEY)).toEqual(CODE);
+  expect(new CodeCache(folder).read(KEY)).toEqual({ code: CODE, isDueForRenewal: false });
   return join(folder, fs.readdirSync(folder)[0]);
 }
 

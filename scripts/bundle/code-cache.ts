@@ -13,6 +13,13 @@ const { crc32 } = process.getBuiltinModule("node:zlib");
 /** For all installations. A command uses about five, which have up to 3 MB together. */
 export const CACHES_MAX = 256;
 const CHECKSUM_BYTES = 4;
+/** The run that has written a cache may have called few functions. So later ones add theirs, this often. */
+const RENEWAL_MS = 3_600_000;
+
+export interface CachedCode {
+  readonly code: Buffer;
+  readonly isDueForRenewal: boolean;
+}
 
 /** Each file has a checksum, its key and V8's code. V8 itself checks only the length of the script. */
 export class CodeCache {
@@ -31,16 +38,20 @@ export class CodeCache {
   }
 
   /** @param key a line of text that identifies the script */
-  read(key: string): Buffer | undefined {
-    const bytes = this.isUsable() ? readOwnFile(this.#pathOf(key)) : undefined;
-    if (bytes === undefined || bytes.length < CHECKSUM_BYTES) return undefined;
+  read(key: string): CachedCode | undefined {
+    const file = this.isUsable() ? readOwnFile(this.#pathOf(key)) : undefined;
+    if (file === undefined || file.bytes.length < CHECKSUM_BYTES) return undefined;
+    const { bytes, writtenMs } = file;
     const content = bytes.subarray(CHECKSUM_BYTES);
     const end = content.indexOf("\n");
     const isSound = bytes.readUint32LE() === crc32(content) && content.toString("utf8", 0, end) === key;
-    return isSound ? content.subarray(end + 1) : undefined;
+    return isSound
+      ? { code: content.subarray(end + 1), isDueForRenewal: Date.now() - writtenMs >= RENEWAL_MS }
+      : undefined;
   }
 
-  write(key: string, takeCode: () => Buffer): void {
+  /** @param isEarly whether the run has yet to call most of its functions, so that the next one should renew the cache */
+  write(key: string, takeCode: () => Buffer, { isEarly = false } = {}): void {
     if (!this.isUsable()) return;
     const path = this.#pathOf(key);
     const partial = `${path}.${process.pid}.${process.hrtime.bigint()}`;
@@ -50,6 +61,7 @@ export class CodeCache {
       const bytes = Buffer.concat([Buffer.alloc(CHECKSUM_BYTES), Buffer.from(`${key}\n`), takeCode()]);
       bytes.writeUint32LE(crc32(bytes.subarray(CHECKSUM_BYTES)));
       fs.writeFileSync(partial, bytes, { flag: "r+" });
+      if (isEarly) fs.utimesSync(partial, new Date(), new Date(Date.now() - RENEWAL_MS - 1_000));
       fs.renameSync(partial, path);
       removeOldest(dirname(path));
     } catch {
@@ -70,13 +82,13 @@ export function cacheFolder(): string | undefined {
   return parent && privateFolder("tradeswarm-code", parent);
 }
 
-function readOwnFile(path: string): Buffer | undefined {
+function readOwnFile(path: string): { bytes: Buffer; writtenMs: number } | undefined {
   const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = fs.constants;
   let file: number | undefined;
   try {
     file = openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     const stats = fs.fstatSync(file);
-    return stats.isFile() && isOwn(stats) ? readFileSync(file) : undefined;
+    return stats.isFile() && isOwn(stats) ? { bytes: readFileSync(file), writtenMs: stats.mtimeMs } : undefined;
   } catch {
     return undefined;
   } finally {

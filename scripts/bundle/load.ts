@@ -14,6 +14,7 @@ declare const PLACES_JSON: string;
 
 const PROGRAM = new URL("./program.js", import.meta.url);
 const EXIT_USAGE = 2;
+const EXIT_INTERRUPTED = 130;
 /** A thread or a process may be ended from outside, without an exit of its own. */
 const SAVE_MS = 1_000;
 
@@ -26,8 +27,8 @@ const file = fs.openSync(PROGRAM, "r");
 /** By number, the function of each compiled part, and the exports of each that has run. */
 const functions: Record<number, (given: typeof loader) => unknown> = {};
 const exported = new Map<number, unknown>();
-/** By key, the scripts for which there was no code. */
-const uncached = new Map<string, InstanceType<typeof Script>>();
+/** By key, the scripts whose code is missing from the cache, or due for renewal. */
+const unsaved = new Map<string, { readonly script: InstanceType<typeof Script>; readonly hadCode: boolean }>();
 
 /** What a part has in place of `import`. */
 const loader = {
@@ -64,12 +65,14 @@ function compile(number: number): void {
   const numbers = [...wanted].sort((a, b) => a - b);
   // Strategies in Python call other functions of the same parts.
   const key = JSON.stringify([PROGRAM.href, PROGRAM_HASH, process.argv.some((arg) => arg.endsWith(".py")), numbers]);
+  const cached = cache.read(key);
   const script = new Script(sourceOf(numbers.map((each) => places[each])), {
     filename: PROGRAM.href,
     lineOffset: places[numbers[0]].line,
-    cachedData: cache.read(key),
+    cachedData: cached?.code,
   });
-  if (script.cachedDataRejected !== false && cache.isUsable()) uncached.set(key, script);
+  const hadCode = script.cachedDataRejected === false;
+  if ((!hadCode || cached?.isDueForRenewal === true) && cache.isUsable()) unsaved.set(key, { script, hadCode });
   Object.assign(functions, script.runInThisContext());
 }
 
@@ -87,13 +90,16 @@ function sourceOf(parts: readonly PartPlace[]): string {
 }
 
 function save(): void {
-  for (const [key, script] of uncached) cache.write(key, () => script.createCachedData());
+  for (const [key, { script }] of unsaved) cache.write(key, () => script.createCachedData());
+  unsaved.clear();
 }
 
-setTimeout(save, SAVE_MS).unref();
-process.on("saveCompiledCode", () => {
-  save();
-  uncached.clear();
-});
-// A run that was refused has not called the functions that the next one needs.
-process.on("exit", (code) => code === EXIT_USAGE || save());
+function saveEarly(): void {
+  for (const [key, { script, hadCode }] of unsaved)
+    if (!hadCode) cache.write(key, () => script.createCachedData(), { isEarly: true });
+}
+
+setTimeout(saveEarly, SAVE_MS).unref();
+process.on("saveCompiledCode", save);
+// A run that was refused or interrupted has not called the functions that the next one needs.
+process.on("exit", (code) => (code === EXIT_USAGE || code === EXIT_INTERRUPTED ? saveEarly() : save()));

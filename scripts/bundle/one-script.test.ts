@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join, parse } from "node:path";
@@ -57,7 +57,7 @@ test("a stack names the line of program.js, and a process keeps its version when
   expect(lines[Number(/program\.js:(\d+)/.exec(stack)?.[1]) - 1]).toContain("at this line");
 });
 
-test("code is kept by the first run that is not refused, and again once it is damaged", async () => {
+test("code is taken anew after a run that was refused, once it is damaged, and after an hour", async () => {
   const { folder, print } = await bundle({ "api.js": `export const twice = (value) => 2 * value;` });
   const caches = (): string[] => globSync(join(folder, "tradeswarm-cache-*/tradeswarm-code-*/*"));
   const cacheAfterRun = (): number => {
@@ -65,12 +65,16 @@ test("code is kept by the first run that is not refused, and again once it is da
     return statSync(caches()[0]).ino;
   };
   expect(() => print(`require("./dist/api.js"); process.exitCode = 2`)).toThrow("Command failed");
-  expect(caches()).toEqual([]);
+  const { ino: ofRefused } = statSync(caches()[0]);
   const first = cacheAfterRun();
+  expect(first).not.toBe(ofRefused);
   expect(cacheAfterRun()).toBe(first);
   const bytes = readFileSync(caches()[0]);
   writeFileSync(caches()[0], bytes.fill(7, bytes.length - 200));
-  expect(cacheAfterRun()).not.toBe(first);
+  const mended = cacheAfterRun();
+  expect(mended).not.toBe(first);
+  utimesSync(caches()[0], new Date(), new Date(Date.now() - 3_601_000));
+  expect(cacheAfterRun()).not.toBe(mended);
 });
 
 test("the build fails where a copy of an import could be wrong", async () => {

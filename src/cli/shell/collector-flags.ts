@@ -10,8 +10,11 @@ const HAS_FLAGS = process.versions.node.startsWith("26.");
  * them where only a full collection finds them. That costs a backtest of 500 files up to a twentieth of its time.
  */
 const YOUNG_OBJECTS = { set: "--no-allocation-site-pretenuring", usual: "--allocation-site-pretenuring" };
-/** V8's best compiler takes longer than a short run can win back. With this, only a strategy's own heavy loops reach it. */
-const LATE_TURBOFAN = { set: "--invocation-count-for-turbofan=300000", usual: "--invocation-count-for-turbofan=16000" };
+/** V8's best compiler takes longer than a short run can win back. With this, only a strategy's own heavy functions reach it. */
+const LATE_TURBOFAN = [
+  { set: "--invocation-count-for-turbofan=300000", usual: "--invocation-count-for-turbofan=16000" },
+  { set: "--no-osr-from-maglev", usual: "--osr-from-maglev" },
+];
 const SHORT_RUN_BARS = 200_000;
 
 /**
@@ -48,7 +51,7 @@ export function collectorFlagsFor(command: string): string[] {
  * @param bars of all its series; Infinity for a recording of books
  */
 export async function withBacktestFlags<Result>(bars: number, work: () => Promise<Result>): Promise<Result> {
-  const changes = HAS_FLAGS ? [YOUNG_OBJECTS, ...(bars < SHORT_RUN_BARS ? [LATE_TURBOFAN] : [])] : [];
+  const changes = HAS_FLAGS ? [YOUNG_OBJECTS, ...(bars < SHORT_RUN_BARS ? LATE_TURBOFAN : [])] : [];
   for (const { set } of changes) setFlagsFromString(set);
   try {
     return await work();
