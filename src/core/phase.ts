@@ -7,7 +7,7 @@ export interface Phase {
   readonly isLong: boolean;
 }
 
-export type PhaseNews = { readonly begun: Phase } | { readonly ended: Phase } | "serving";
+export type PhaseNews = { readonly begun: Phase } | { readonly ended: Phase } | "waiting" | "serving";
 
 let listener: ((news: PhaseNews) => void) | undefined;
 
@@ -16,6 +16,11 @@ export function beginPhase(text: string, { isLong = false } = {}): Disposable {
   const phase = { text, isLong };
   listener?.({ begun: phase });
   return { [Symbol.dispose]: () => listener?.({ ended: phase }) };
+}
+
+/** For a loop that waits for another process, and so keeps all timers from firing. */
+export function noteWaiting(): void {
+  listener?.("waiting");
 }
 
 /** From now on the command serves its user, who no longer waits for it. */

@@ -2,13 +2,10 @@ import { describe, expect, test } from "vitest";
 
 import { Workplace } from "./command-line.ts";
 
-/** Keeps the command's thread busy until the test has seen enough. */
+/** Keeps the command's thread busy from its first bar, until the test has seen enough. */
 const BUSY = `import { existsSync } from "node:fs";
-import { setTimeout } from "node:timers/promises";
 import { defineAgent } from "tradeswarm/agents";
-await setTimeout(1_100);
-while (!existsSync("go-on"));
-export default defineAgent(() => ({ onBar() {} }));
+export default defineAgent(() => ({ onBar() { while (!existsSync("go-on")); } }));
 `;
 const CANDLES = "time,open,high,low,close,volume\n2024-01-01,1,1,1,1,1\n2024-01-02,1,1,1,1,1\n2024-01-03,1,1,1,1,1\n";
 
@@ -16,8 +13,8 @@ const home = new Workplace();
 
 describe("a command whose thread is busy", () => {
   test.each([
-    ["text", /^ {2}backtest: loading busy\.ts \(\d+ s\)\n/m],
-    ["json", /^\{"time":.*"message":"backtest: loading busy\.ts \(\d+ s\)","command":"backtest".*\}\n/m],
+    ["text", /^ +0 % .* trading \(\d+ s\)\n/m],
+    ["json", /^\{"time":.*"message":"0 % .* trading \(\d+ s\)","command":"backtest".*\}\n/m],
   ])("shows its phase on stderr, as %s", async (format, line) => {
     const place = new Workplace({ within: home });
     place.env["TRADESWARM_LOG"] = format;

@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import { joinedPair } from "../../core/symbol-spelling.ts";
 import { arePairsOfCoins } from "../shell/next-step.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
@@ -134,6 +135,7 @@ export async function backtestCommand(
       kept = { stored, ctrlC };
       return kept;
     };
+    using _ = beginPhase("running the backtest");
     let checked =
       options.queueUrl === undefined
         ? await withBacktestFlags(barsOf(inputs), () =>

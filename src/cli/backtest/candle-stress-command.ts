@@ -1,4 +1,5 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
@@ -120,6 +121,7 @@ async function stressStrategy(
   const isConfirmed = options.confirmCost === true;
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
   notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, codeFiles(file), swarm)]);
+  using _ = beginPhase("testing on the real candles");
   const stress = await withWorkers({ sources, inputs, settings, bar }, options, (workers) =>
     runStress({ ...workers, ...extent }),
   );

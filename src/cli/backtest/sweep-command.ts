@@ -1,5 +1,6 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 import { checkVaried } from "../../backtest/inputs/parameter-faults.ts";
 import { checkSweptSwarm } from "../../backtest/swarm/asked-swarm.ts";
@@ -101,6 +102,7 @@ export async function sweepCommand(
   notices.beforeRun(inputs, inputs.warnings);
   const plan = { ...options, space, search, trials: options.trials ?? 100 };
   checkRequest(options, { file, inputs, runs: runsOfSearch(plan), option: CONFIRM_COST });
+  using _ = beginPhase("running the search");
   try {
     const job = { sources: withBook, inputs, settings, bar, needsShield: !maySurviveCrash(options) };
     const searched = await withWorkers(job, options, (workers) => runSweep({ ...plan, ...workers }));

@@ -7,6 +7,7 @@ import {
 } from "@duckdb/node-api";
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { openSeries } from "../../data/bars.ts";
 import { openCatalogue } from "../../data/folders/catalogue.ts";
 import { copyTo, withDatabase } from "../../data/formats/database.ts";
@@ -33,6 +34,7 @@ export function sqlCommand(query: string, files: readonly string[], options: Sql
         for (const { sentence } of bars.defects) createTerminal(options).log(`defect: ${printable(sentence)}`);
       }
       signal.addEventListener("abort", () => connection.interrupt());
+      using _ = beginPhase("running the query");
       try {
         if (path === undefined) return await answer(connection, query, options);
         await copyTo(connection, { query: query.trim().replace(/;$/, ""), path, format: formatOf(path) });

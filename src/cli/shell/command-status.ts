@@ -6,12 +6,15 @@ import type { Command } from "commander";
 import { listenToPhases, type Phase, type PhaseNews } from "../../core/phase.ts";
 import { printable } from "../../core/printable.ts";
 import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { type LateThread, setLateThread } from "../../runs/watchdog/late-thread.ts";
 import { logFormat } from "./json-log.ts";
 import { StatusLine, type StatusStyle } from "./status-line.ts";
 import type { StatusThreadData } from "./status-thread.ts";
 
 /** A thread costs 30 ms, which a command that ends before this time is spared. */
 const THREAD_AFTER_MS = 1_000;
+/** If the command has not started the thread by now, it is held up in an agent's code. */
+const LATE_THREAD_AFTER_MS = 1_500;
 /** A line that is wider than its terminal cannot be taken away. */
 const PHASE_CHARS_MAX = 70;
 const LINE_FEED = 10;
@@ -59,6 +62,7 @@ export class CommandStatus implements Disposable {
     this.#watch(stdout, { isShared: this.sharesStdout });
     this.#undo.use(listenToPhases((news) => this.#hear(news)));
     this.#undo.use(setTimeout(() => this.#startThread(), THREAD_AFTER_MS).unref());
+    setLateThread({ ...this.#threadPlan(), startsAtMs: 1000 * process.uptime() + LATE_THREAD_AFTER_MS });
     CommandStatus.current = this;
     // The command that owns this process speaks for it.
     if (process.env["TRADESWARM_OWNER"] !== undefined) this.#beginServing();
@@ -89,6 +93,7 @@ export class CommandStatus implements Disposable {
   }
 
   #hear(news: PhaseNews): void {
+    if (news === "waiting") return this.#startThreadIfDue();
     if (news === "serving") return this.#beginServing();
     if ("begun" in news) this.#phases.push(news.begun);
     else if (this.#phases.includes(news.ended)) this.#phases.splice(this.#phases.indexOf(news.ended), 1);
@@ -99,7 +104,11 @@ export class CommandStatus implements Disposable {
 
   #set(text: string, share?: number): void {
     this.#line.set(text, share);
-    // Work that never pauses lets no timer fire.
+    this.#startThreadIfDue();
+  }
+
+  /** Work that never pauses lets no timer fire. */
+  #startThreadIfDue(): void {
     if (this.#line.ageMs >= THREAD_AFTER_MS) this.#startThread();
   }
 
@@ -107,19 +116,23 @@ export class CommandStatus implements Disposable {
     if (this.#isServing) return;
     this.#isServing = true;
     this.showPhase();
+    setLateThread(undefined);
     void this.#thread?.terminate();
   }
 
   #startThread(): void {
     if (this.#thread !== undefined || this.#isServing) return;
-    const workerData: StatusThreadData = { memory: this.#line.memory, style: this.#style, fd: process.stderr.fd };
-    this.#thread = new Worker(new URL(`./status-thread${extname(import.meta.url)}`, import.meta.url), {
-      workerData,
-      argv: process.argv.slice(2),
-      execArgv: [],
-      env: { NODE_COMPILE_CACHE: sharedCompileCache(), NO_COLOR: process.env["NO_COLOR"] ?? "" },
-    });
+    setLateThread(undefined);
+    const { url, options } = this.#threadPlan();
+    this.#thread = new Worker(new URL(url), options);
     this.#thread.unref();
+  }
+
+  #threadPlan(): Pick<LateThread, "url" | "options"> {
+    const workerData: StatusThreadData = { memory: this.#line.memory, style: this.#style, fd: process.stderr.fd };
+    const env = { NODE_COMPILE_CACHE: sharedCompileCache(), NO_COLOR: process.env["NO_COLOR"] ?? "" };
+    const { href } = new URL(`./status-thread${extname(import.meta.url)}`, import.meta.url);
+    return { url: href, options: { workerData, argv: process.argv.slice(2), execArgv: [], env } };
   }
 
   /** It sees what agents, libraries and prompts write too, and the records of the structured log. */

@@ -1,6 +1,7 @@
 import { soundReply } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
+import { noteWaiting } from "../../core/phase.ts";
 import { safepoint } from "../watchdog/watched-call.ts";
 import { PipeChannel } from "./pipe-channel.ts";
 import { GOES_ON, LOAD_MS_MAX, showPrinted } from "./python-process.ts";
@@ -104,6 +105,7 @@ export class AwaitedPython {
       const message = this.#process.channel.receive();
       if (typeof message === "string") return message;
       if (message !== undefined) showPrinted(message[0]);
+      noteWaiting();
     }
     throw new UserError(this.#lateText);
   }

@@ -2,10 +2,11 @@
 import { writeSync } from "node:fs";
 import { Session } from "node:inspector";
 import { Socket } from "node:net";
-import { parentPort, workerData } from "node:worker_threads";
+import { parentPort, Worker, workerData } from "node:worker_threads";
 import type { Suspect } from "./culprits.ts";
 import { SUPERVISOR_FD } from "./culprits.ts";
 import { jobBytesOf, type JobSize, jobSizeOf } from "./job-size.ts";
+import type { LateThread } from "./late-thread.ts";
 import { MainThreadTime } from "./main-thread-time.ts";
 import { endRecentPrograms, suspendWithParent } from "./related-processes.ts";
 import { Excess, excessText, WatchWord } from "./watch-state.ts";
@@ -61,8 +62,11 @@ let seen = { call: 0, afterMs: 0, ms: 0, startBytes: 0, condemnedMs: 0 };
 let session: Session | undefined;
 let unwinder: Unwinder | undefined;
 let looking: NodeJS.Timeout | undefined = setInterval(look, LOOK_MS);
+let lateTimer: NodeJS.Timeout | undefined;
+let lateThread: Worker | undefined;
 
-parentPort?.on("message", (message: Subject | WatchdogMode) => {
+parentPort?.on("message", (message: Subject | WatchdogMode | { readonly late: LateThread | undefined }) => {
+  if (typeof message !== "string" && "late" in message) return planLateThread(message.late);
   if (typeof message !== "string") return void subjects.push(message);
   clearInterval(looking);
   looking = message === "watching" ? setInterval(look, LOOK_MS) : undefined;
@@ -73,6 +77,14 @@ supervisor
   .on("error", () => undefined)
   // This process leads its group.
   .on("close", () => process.kill(-process.pid, "SIGKILL"));
+
+function planLateThread(wanted: LateThread | undefined): void {
+  clearTimeout(lateTimer);
+  void lateThread?.terminate();
+  if (wanted === undefined) return;
+  const start = (): void => void (lateThread = new Worker(new URL(wanted.url), wanted.options));
+  lateTimer = setTimeout(start, Math.max(1, wanted.startsAtMs - 1000 * process.uptime()));
+}
 
 function look(): void {
   if (hasSupervisor) suspendWithParent(platform);
