@@ -121,7 +121,7 @@ async function stressStrategy(
   const isConfirmed = options.confirmCost === true;
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
   notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, codeFiles(file), swarm)]);
-  using _ = beginPhase("testing on the real candles");
+  using _ = beginPhase("running the stress tests");
   const stress = await withWorkers({ sources, inputs, settings, bar }, options, (workers) =>
     runStress({ ...workers, ...extent }),
   );
