@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { cpus } from "node:os";
 import { setFlagsFromString } from "node:v8";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 
@@ -31,6 +32,7 @@ export async function benchCommand(options: BenchCommandOptions): Promise<number
   if (!existsSync(suiteUrl))
     throw new UserError("bench runs in a checkout of tradeswarm, where its peers are installed");
   setFlagsFromString("--expose-gc");
+  using _ = beginPhase("measuring", { isLong: true });
   const suite = (await import(suiteUrl.href)) as BenchSuite;
   if (options.only !== undefined && !suite.PARTS.includes(options.only)) {
     throw new UserError(`--only: expected one of ${suite.PARTS.join(", ")}, found ${options.only}`);

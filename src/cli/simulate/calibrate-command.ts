@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { parseColumns } from "../../data/columns/named-columns.ts";
 import { type CalibrateOptions, calibrate } from "../../lab/twin/calibrate.ts";
 import { twinFindings } from "../../lab/twin/report/findings.ts";
@@ -44,6 +45,7 @@ export async function calibrateCommand(
   const columns = options.columns === undefined ? undefined : parseColumns(options.columns);
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
+  using _ = beginPhase("fitting the twin", { isLong: true });
   const { signal, release } = onInterrupt();
   const showing = (from: number, to: number, state: string): TwinOptions => ({
     onProgress: (share, stage) => {

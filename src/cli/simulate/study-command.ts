@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { stateKind } from "../../runs/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { packStudy } from "../../lab/fleet/pack-work.ts";
@@ -95,6 +96,7 @@ async function runShown(
   },
 ): Promise<StudySamples> {
   const { terminal, lanes, queue, input } = options;
+  using _ = beginPhase("running the seeds");
   const bar = new ProgressBar(terminal);
   await using fleet =
     queue === undefined ? undefined : await openFleet(queue, await packStudy(study.name, input), { ...options, bar });

@@ -1,6 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import { endianness } from "node:os";
 import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
@@ -25,6 +26,7 @@ interface Finding {
 
 /** `tradeswarm doctor [run]` @returns 0 when every check holds, else 1 */
 export function doctorCommand(run: string | undefined, options: DoctorCommandOptions): number {
+  using _ = beginPhase("checking", { isLong: run !== undefined });
   const terminal = createTerminal({});
   const journal = run === undefined ? [] : [checkJournal(RunDirectory.open(run).journal)];
   const brokers = options.scenario === undefined ? [] : checkBrokers(options.scenario);

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { UserError } from "../../core/errors.ts";
+import { beginPhase } from "../../core/phase.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
 import { detectDialect, FIELDS_MAX, SEPARATORS, splitRow } from "../../store/import/delimited-text.ts";
 import { HEAD_LINES_MAX, type TextSource, transcoder } from "../../store/import/line-reader.ts";
@@ -18,6 +19,8 @@ import type { TableHead } from "./table-types.ts";
 const NO_DATA = /^(?:[\s,;|]*$|#(?!N\/A|[,;\t|]))/;
 const COMPACT_TIME = /^\d{8}T\d{6}$/;
 const HASHTAG = /^#\S/;
+/** A longer text may take a second, and reports no progress. */
+const LONG_JSON_BYTES = 2 ** 22;
 const LINES_PER_PROGRESS = 16_384;
 const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
@@ -39,6 +42,7 @@ export async function readTextCells(source: TextSource, options: TextOptions): P
   const { bytes, hasBadBytes } = await utf8Of(source, isFollowed);
   const finished = isFollowed ? bytes.subarray(0, Math.max(0, bytes.lastIndexOf(LINE_FEED))) : bytes;
   if (/^\s*[[{]/.test(linesOf(bytes).find((line) => line.trim() !== "") ?? "")) {
+    using _ = beginPhase("reading own data as JSON", { isLong: bytes.length > LONG_JSON_BYTES });
     const text = bytes.toString();
     const texts = { place, text, finished: isFollowed ? finished.toString() : text };
     return readJsonCells(texts, (table) => open({ ...table, hasBadBytes }).add);
