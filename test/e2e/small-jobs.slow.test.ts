@@ -1,4 +1,5 @@
 // A small sweep, luck test or stress test runs on the thread that has read the data.
+import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { SweepSummary } from "../../src/backtest/sweep/sweep-output.ts";
 import { daysCsv } from "../data/files.ts";
@@ -11,7 +12,7 @@ place.write("ACME.csv", daysCsv(Array.from({ length: 400 }, (_, day) => 500 + ((
 function strategy(name: string, act: string): string {
   return place.write(
     name,
-    `import { writeSync } from "node:fs";
+    `import { existsSync, writeSync } from "node:fs";
     import { isMainThread } from "node:worker_threads";
     export default ({ market, parameters: { n = 1 } }) => {
       let bars = 0;
@@ -55,12 +56,12 @@ test.each([
 });
 
 test("Ctrl-C ends a run on the main thread, and the finished ones stay cached", async () => {
-  const file = strategy("slow.mjs", `if (process.env.HANGS) { writeSync(2, "hanging\\n"); for (;;); }`);
+  const file = strategy("slow.mjs", `if (existsSync("hangs")) { writeSync(2, "hanging\\n"); for (;;); }`);
   const args = ["sweep", file, "--vary", "n=1..5", "--data", "ACME.csv", "--timeout", "1h"];
-  place.env["HANGS"] = "1";
+  place.write("hangs", "");
   const started = place.start(...args);
-  delete place.env["HANGS"];
   await started.waitForLog("hanging");
+  rmSync(place.file("hangs"));
   started.child.kill("SIGINT");
   expect(await started.ended).toMatchObject({ code: 130, stderr: expect.stringContaining("resumes") as string });
   expect(await place.json(...args)).toMatchObject({ runs: 5, cached: 2 });
