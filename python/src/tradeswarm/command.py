@@ -31,7 +31,7 @@ _BY_VENUE = (
     "min-notional",
 )
 _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
-_PROGRESS = re.compile(r"  [ \d]{3} %  ")
+_PROGRESS = re.compile(r"  .* \(\d+ s\)$")
 _UNKNOWN_OPTION = re.compile(r"error: unknown option '--([\w-]+)")
 _NOTICES = ("warning: ", "note: ")
 _ERROR_LINES_MAX = 200

@@ -95,7 +95,7 @@ test("cells come back from any pattern of gaps and repeats, and the bounds of ea
   const sink = new MemoryByteSink();
   const writer = new ParquetLogWriter(sink, { rowGroupRows: 21 });
   const rows = Array.from({ length: 100 }, (_, at) => ({
-    sequence: at % 7 === 0 ? undefined : (at - 50) * (2 ** 40 + 1),
+    sequence: at % 5 === 0 ? undefined : (at - 50) * (2 ** 40 + 1),
     kind: at < 42 ? undefined : ["trade", "Zürich", "", "a\u{1F600}", "a\uFFFD"][at % (at < 63 ? 3 : 5)],
     agent: at === 99 ? "last" : undefined,
     venue: "XSIM",
@@ -118,7 +118,7 @@ test("cells come back from any pattern of gaps and repeats, and the bounds of ea
   );
   const { columns } = parquetMetadata(file).row_groups[2];
   expect(["sequence", "kind"].map((name) => columns[columnPlace(name)].meta_data?.statistics)).toMatchObject([
-    { null_count: 3n, min_value: -7n * (2n ** 40n + 1n), max_value: 12n * (2n ** 40n + 1n) },
+    { null_count: 4n, min_value: -8n * (2n ** 40n + 1n), max_value: 12n * (2n ** 40n + 1n) },
     { null_count: 0n, min_value: "", max_value: "trade" },
   ]);
 });
