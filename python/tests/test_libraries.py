@@ -48,16 +48,16 @@ def strategy_file(top: str, times: str = "1") -> str:
 @pytest.mark.parametrize(
     ("top", "imports"),
     [
-        ("from pandas import DataFrame", 2),
-        ("import helper", 2),
-        ("pickled", 2),
-        # The first copy of each thread finds that out. The main thread makes no second one.
-        ("import library", 3),
+        ("from pandas import DataFrame", 1),
+        ("import helper", 1),
+        ("pickled", 1),
+        # The first copy finds that out, and its parent then imports it for the others.
+        ("import library", 2),
         ("", 0),
         ("def unused():\n    import pandas", 0),
     ],
 )
-def test_a_sweep_imports_pandas_once_for_each_thread(top: str, imports: int) -> None:
+def test_a_small_sweep_imports_pandas_once(top: str, imports: int) -> None:
     Path("helper.py").write_text("import numpy, pandas as pd")
     strategy = in_cell(BODY.format("len(pd.Series([1]))"), pd=pd) if top == "pickled" else strategy_file(top)
     assert len(sweep(strategy, CANDLES, vary={"qty": range(1, 7)}, workers=1, timeout="10m").variants) == 6

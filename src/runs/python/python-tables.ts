@@ -41,6 +41,8 @@ export class PythonTables implements TableSource {
   readonly #signals = new Map<string, { readonly table: SignalTable; readonly hasPlots: boolean }>();
   #weights: { readonly table: WeightTable; readonly symbols: readonly string[] } | undefined;
   readonly #requests: PostedRequests;
+  /** How long one call of the function may take. */
+  #callMsMax = TABLE_MS_MAX;
   /** What was asked with those parameters. Undefined if they needed new candles, as the next ones then may. */
   #asked: RemoteRequest[] | undefined;
 
@@ -110,8 +112,9 @@ export class PythonTables implements TableSource {
     const symbols = candles.map(({ symbol }) => symbol);
     const firstMs = candles.map(({ rowMs, closeMs }) => rowMs[closeMs.findIndex((ms) => ms > startMs)] ?? null);
     const request = { kind: "check", parameters, symbols, firstMs, ownColumns, ...depth } as const;
-    // The check keeps its own time.
-    const { lookAhead, warmUp, usedColumns } = this.#requests.ask(request, Infinity).fields as TableOutcomes;
+    // Unless it is thorough, the check stops after some seconds. It cannot end a call of the function that hangs.
+    const limitMs = depth.isThorough ? Infinity : 2 * this.#callMsMax;
+    const { lookAhead, warmUp, usedColumns } = this.#requests.ask(request, limitMs).fields as TableOutcomes;
     return { lookAhead, warmUp, usedColumns };
   }
 
@@ -143,7 +146,8 @@ export class PythonTables implements TableSource {
 
   #ask(request: RemoteRequest, { timeoutMs = 0 }: CallOptions = {}): TableReply {
     this.#asked?.push(request);
-    return this.#requests.ask(request, Math.max(TABLE_MS_MAX, timeoutMs));
+    this.#callMsMax = Math.max(this.#callMsMax, timeoutMs);
+    return this.#requests.ask(request, this.#callMsMax);
   }
 }
 
