@@ -31,6 +31,8 @@ _BRIEF_WINDOWS_OF_WEIGHTS_MIN = 12
 _BRIEF_ROW_SHARE = 0.2
 """Under a budget, further windows together hold at most this share of all rows."""
 _BRIEF_BEGINNINGS = (0.03, 0.11)
+_BRIEF_BEGINNINGS_SECONDS = 0.2
+"""While the beginnings have taken less processor time, the long ones follow. Only they find a small leak."""
 _STRAYS_TRACED_MAX = 20
 """Each costs a call on all rows up to it."""
 _LEAK_TOLERANCE = 1e-6
@@ -57,7 +59,7 @@ def check_table(
 ) -> dict[str, object]:
     """The outcomes for look-ahead and for the warm-up, as the engine's TableOutcomes.
 
-    With `budget_advice` the check makes fewer and shorter calls, and its sentences end with that advice.
+    With `budget_advice` the check makes fewer calls, and its sentences end with that advice.
     """
     is_brief = budget_advice is not None
     trial = _Trial(table, len(subjects), _THOROUGH_TIMES if is_thorough else 1, is_brief=is_brief)
@@ -78,7 +80,7 @@ def check_table(
     if is_cut_short and trial.windows < trial.planned:
         covered = f" It stopped after {SECONDS_MAX:g} s, at {trial.windows} of {trial.planned}: --check lets it finish."
     elif is_brief:
-        covered = f" It tried fewer and shorter frames than usual: {budget_advice}."
+        covered = f" It tried fewer frames than usual: {budget_advice}."
     outside = [*variables, *dict.fromkeys(files)]
     outcomes = {"lookAhead": trial.look_ahead(outside), "warmUp": trial.warm_up()}
     told = {
@@ -102,6 +104,7 @@ class _Trial:
         self._subjects = subjects
         self._times = times
         self._is_brief = is_brief
+        self._beginnings_seconds = 0.0
 
     def steps(self, subject: Subject, place: int) -> Iterator[None]:
         """Test one symbol, or all for weights, and pause after each call."""
@@ -113,12 +116,16 @@ class _Trial:
         whole = whole_decisions_of(self.table, candles)
         rows = self._rows_to_try(candles, whole, first_row)
         self.planned += len(rows)
-        beginnings = _BRIEF_BEGINNINGS if self._is_brief else _BEGINNINGS
+        beginnings = (*_BRIEF_BEGINNINGS, *_BEGINNINGS) if self._is_brief else _BEGINNINGS
         for share in beginnings if place < _SYMBOLS_WITH_BEGINNINGS * self._times else ():
+            if self._is_brief and share in _BEGINNINGS and self._beginnings_seconds > _BRIEF_BEGINNINGS_SECONDS:
+                break
+            start = time.thread_time()
             last_row = first_row + int(share * (len(candles) - first_row))
             cut = self._compare_beginning(candles, whole, first_row, last_row)
             if cut is not None and not candles.is_wide:
                 self._compare_other_columns(candles, whole, cut, last_row)
+            self._beginnings_seconds += time.thread_time() - start
             yield
         for row in rows:
             self._compare_window(candles, whole, first_row, row)
