@@ -194,13 +194,15 @@ def test_a_brief_check_says_so_and_does_not_compute_all_rows_again(monkeypatch: 
         return own_frame(cut)
 
     monkeypatch.setattr(Cut, "own_frame", counted)
+    # The function is slow.
+    monkeypatch.setattr(f"{check.__name__}.time.thread_time", iter(range(10_000)).__next__)
     table = Table(type("S", (TableStrategy,), {"signals": lambda _, candles: crossing(candles)}), {})
     candles = Candles([market()], is_wide=False)
     table.signals(candles, candles.whole)
     outcomes = check_table(table, [Subject(candles, 0)], [], is_thorough=False, budget_advice="ADVICE")
     assert outcomes["lookAhead"] == {
         "severity": "passed",
-        "sentence": "No decision changed on 60 cut frames. It tried fewer and shorter frames than usual: ADVICE.",
+        "sentence": "No decision changed on 60 cut frames. It tried fewer frames than usual: ADVICE.",
     }
     assert (lengths[0], len(lengths), max(lengths[1:])) == (ROWS, 63, table.window)
 
@@ -211,3 +213,35 @@ def test_a_brief_check_finds_a_late_leak_among_the_strays_of_a_long_memory() -> 
         return {"enter_long": peeks, "exit_long": c.close > c.close.ewm(span=900).mean()}
 
     assert "The table looks ahead: enter_long" in checked(function, advice="ADVICE")["lookAhead"]["sentence"]
+
+
+def test_a_brief_check_of_a_quick_function_finds_a_leak_that_its_start_does_not_show(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def rare(c: pd.DataFrame) -> dict[str, Any]:
+        """A window is too short to turn the flag, and the last rows turn it back."""
+        return {**crossing(c), "exit_short": (c.index == "2024-01-20 05:00") & (600 < len(c) < ROWS)}
+
+    monkeypatch.setattr(f"{check.__name__}.time.thread_time", lambda: 0)
+    assert "The table looks ahead: exit_short" in checked(rare, advice="ADVICE")["lookAhead"]["sentence"]
+
+
+def test_shared_reads_a_column_as_the_function_has_overwritten_it() -> None:
+    def mean(prices: pd.Series[float], kind: str) -> pd.Series[float]:
+        assert kind == "added"
+        return prices.rolling(3).mean()
+
+    class Smoothed(TableStrategy):
+        def __init__(self, span: int) -> None:
+            self.span = span
+
+        def signals(self, candles: pd.DataFrame) -> dict[str, Any]:
+            candles["added"] = 1
+            if self.span > 1:
+                candles["close"] = candles.close.ewm(span=self.span).mean()
+            is_equal = self.shared(mean, "close", "added").equals(mean(candles.close, "added"))
+            return {"enter_long": is_equal}
+
+    candles = Candles([market()], is_wide=False)
+    for span in (1, 10, 30, 1):
+        assert Table(Smoothed, {"span": span}).signals(candles, candles.whole).flags.all()

@@ -2,7 +2,7 @@
 
 import copy
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import Any, TypeGuard
 
 import pandas as pd
 
@@ -18,7 +18,21 @@ class SharedColumns:
         self._results: dict[object, Any] = {}
         self._bytes = 0
 
-    def call(self, function: Callable[..., Any], given: Sequence[object], options: Mapping[str, object]) -> Any:
+    def call(
+        self, function: Callable[..., Any], given: Sequence[object], options: Mapping[str, object], own: pd.DataFrame
+    ) -> Any:
+        """`own` is the strategy's copy of the frame. A column that it has overwritten may differ between variants."""
+        names = [each for each in (*given, *options.values()) if self._is_column(each)]
+        changed = {name: own[name] for name in names if name in own and not own[name].equals(self._frame[name])}
+
+        def argument(each: object) -> object:
+            return changed.get(each, self._frame[each]).copy() if self._is_column(each) else each
+
+        def compute() -> Any:
+            return function(*map(argument, given), **{name: argument(options[name]) for name in options})
+
+        if changed:
+            return compute()
         # 1, 1.0 and True are equal, and a function may tell them apart.
         key = (function, tuple((each, type(each)) for each in (*given, *options.values())), tuple(options))
         try:
@@ -28,7 +42,7 @@ class SharedColumns:
         if is_known:
             result = self._results.pop(key)
         else:
-            result = function(*map(self._argument, given), **{name: self._argument(options[name]) for name in options})
+            result = compute()
             self._bytes += _bytes_of(result)
         self._results[key] = result
         while self._bytes > _BYTES_MAX:
@@ -38,8 +52,8 @@ class SharedColumns:
             return result.copy(deep=False)
         return copy.deepcopy(result)
 
-    def _argument(self, given: object) -> object:
-        return self._frame[given].copy() if isinstance(given, str) and given in self._frame else given
+    def _is_column(self, given: object) -> TypeGuard[str]:
+        return isinstance(given, str) and given in self._frame
 
 
 def _bytes_of(result: Any) -> int:

@@ -7,6 +7,8 @@ from ..strategy.base import Strategy
 from ..strategy.values import Exits
 
 if TYPE_CHECKING:
+    import pandas as pd
+
     from .shared import SharedColumns
 
 
@@ -36,7 +38,8 @@ class TableStrategy(Strategy):
     """What its user raises to get a longer window."""
     _time_zone: ClassVar[str | None] = None
     """The zone of its candles' index, if that is not the market's."""
-    _shared_columns: SharedColumns
+    _shared_columns: tuple[SharedColumns, pd.DataFrame]
+    """During a call: what is kept, and the frame that the call has got."""
 
     def shared(self, function: Callable[..., Any], *given: object, **options: object) -> Any:
         """Call a function once for all variants of a sweep, as in `self.shared(talib.SMA, "close", 20)`.
@@ -45,7 +48,8 @@ class TableStrategy(Strategy):
         """
         if "_shared_columns" not in vars(self):
             raise RuntimeError("shared needs candles: call it in signals or weights, not in __init__")
-        return self._shared_columns.call(function, given, options)
+        kept, frame = self._shared_columns
+        return kept.call(function, given, options, frame)
 
     @classmethod
     def _declared(cls) -> dict[str, Any]:

@@ -75,9 +75,10 @@ class Table:
         self._is_used = True
         strategy = self.strategy
         terms = _terms_of(strategy)
-        vars(strategy)["_shared_columns"] = cut.shared
+        frame = cut.own_frame()
+        vars(strategy)["_shared_columns"] = (cut.shared, frame)
         try:
-            returned = getattr(strategy, method)(cut.own_frame())
+            returned = getattr(strategy, method)(frame)
         except KeyError as error:
             if error.args and isinstance(error.args[0], str) and _is_about_column(error):
                 error.args = (_no_column_text(error.args[0], cut.frame),)
