@@ -77,7 +77,7 @@ test("the oldest caches are removed", () => {
   expect(new CodeCache(folder).read(KEY)).toBeUndefined();
 });
 
-describe.skipIf(process.platform === "win32")("one user never runs another's code", () => {
+describe("one user never runs another's code", () => {
   test.for<[string, (path: string) => void]>([
     ["belongs to another user", becomeAnotherUser],
     ["others may write", (path) => fs.chmodSync(path, 0o620)],

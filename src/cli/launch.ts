@@ -72,8 +72,6 @@ function needsSupervisor(args: readonly string[]): boolean {
   if (rest.some((arg) => arg === "--no-supervise" || /\/(?:dev|self)\/fd\//.test(arg))) return false;
   // A thread of `--luck` that runs out of memory can take the process down.
   if (command === "backtest" && !rest.some((arg) => arg.startsWith("--luck")) && isSmallJob(rest)) return false;
-  // A strategy in Python cannot crash this process.
-  if (command === "sweep" && soleAgentOf(args)?.endsWith(".py") === true && isSmallJob(rest)) return false;
   if (!RESTARTABLE.has(command)) return soleAgentOf(args) !== undefined;
   // Otherwise it only starts the desk's process, which gets a supervisor of its own.
   if (command === "live" && !rest.some((arg) => DESK_PROCESS.test(arg))) return false;

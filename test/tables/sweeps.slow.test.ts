@@ -118,18 +118,21 @@ test("with prices and tags, each variant gets its own table, whatever becomes of
   }
 });
 
-test("Ctrl-C ends the wait for a table, keeps the finished variants, and leaves no file behind", async () => {
-  const own = new Workplace({ within: place });
-  mkdirSync((own.env["TMPDIR"] = own.file("tmp")));
-  own.write("hangs", "");
-  const args = ["sweep", "../kinds.py", "--vary", "lag=22..40", "--data", "../ACME.csv", "--workers", "1"];
-  const started = own.start(...args);
-  await expect.poll(() => readdirSync(own.path), { timeout: 60_000 }).toContain("hanging");
-  started.child.kill("SIGINT");
-  expect((await started.ended).code).toBe(130);
-  expect(readdirSync(own.file("tmp")).filter((name) => name.includes("table"))).toEqual([]);
-  expect((await own.json(...args.with(3, "lag=22..24")))["cached"]).toBe(3);
-});
+test.each(["SIGINT", "SIGTERM"] as const)(
+  "%s ends the wait for a table, keeps the finished variants, and leaves no file",
+  async (signal) => {
+    const own = new Workplace({ within: place });
+    mkdirSync((own.env["TMPDIR"] = own.file("tmp")));
+    own.write("hangs", "");
+    const args = ["sweep", "../kinds.py", "--vary", "lag=22..40", "--data", "../ACME.csv", "--workers", "1"];
+    const started = own.start(...args);
+    await expect.poll(() => readdirSync(own.path), { timeout: 60_000 }).toContain("hanging");
+    started.child.kill(signal);
+    expect((await started.ended).code).toBe(130);
+    expect(readdirSync(own.file("tmp")).filter((name) => name.includes("table"))).toEqual([]);
+    expect((await own.json(...args.with(3, "lag=22..24")))["cached"]).toBe(3);
+  },
+);
 
 test("no process of the file outlasts a program's sweep", async () => {
   // A process that is merely forgotten ends too, but only at some later garbage collection.

@@ -108,7 +108,12 @@ const OTHER_READERS = {
     "runs/report/report",
     "dashboard/files",
   ],
-  "/proc": ["runs/watchdog/main-thread-time", "runs/watchdog/related-processes", "store/desk-journal/process-identity"],
+  "/proc": [
+    "runs/python/pipe-channel",
+    "runs/watchdog/main-thread-time",
+    "runs/watchdog/related-processes",
+    "store/desk-journal/process-identity",
+  ],
   "our own child process, or a terminal": [
     "cli/operate/reconcile-command",
     "lab/compare/run-alone",

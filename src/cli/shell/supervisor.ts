@@ -164,7 +164,8 @@ async function runChild(
     if (isOfOneAgent) setTimeout(stopListening, REPEATED_SIGNAL_MS).unref();
     else stopListening();
     isInterrupted = true;
-    child.kill(signal);
+    // Only SIGINT can break into a run that a sweep makes on its main thread.
+    child.kill(args[0] === "sweep" ? "SIGINT" : signal);
     watchdog.write("\n");
   };
   const listeners = Object.entries({
