@@ -7,6 +7,7 @@ import { listenToPhases, type Phase, type PhaseNews } from "../../core/phase.ts"
 import { printable } from "../../core/printable.ts";
 import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { type LateThread, setLateThread } from "../../runs/watchdog/late-thread.ts";
+import { runningOwner } from "../../runs/watchdog/watched-call.ts";
 import { logFormat } from "./json-log.ts";
 import { StatusLine, type StatusStyle } from "./status-line.ts";
 import type { StatusThreadData } from "./status-thread.ts";
@@ -121,7 +122,8 @@ export class CommandStatus implements Disposable {
   }
 
   #startThread(): void {
-    if (this.#thread !== undefined || this.#isServing) return;
+    // During an agent's call, the start would count as a callback of the agent's. The watchdog starts the thread then.
+    if (this.#thread !== undefined || this.#isServing || runningOwner() !== undefined) return;
     setLateThread(undefined);
     const { url, options } = this.#threadPlan();
     this.#thread = new Worker(new URL(url), options);
