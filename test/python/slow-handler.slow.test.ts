@@ -14,8 +14,11 @@ class Slow(Strategy):
 
 test("the phase is shown while a handler in Python works, and the strategy does not fail for it", async () => {
   const data = place.write("ACME.csv", daysCsv([10, 11, 12]));
+  // Callbacks are watched once a script has been loaded.
+  const script = place.write("idle.mjs", "export const bars = {};\nexport default () => ({ onBar() {} });");
   const started = place.start(
     "backtest",
+    script,
     place.write("slow.py", SLOW),
     "--data",
     data,

@@ -60,7 +60,7 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   beginJob(series);
   const spanMs = Math.max(...series.map(({ lastMs }) => lastMs)) - Math.min(...series.map(({ firstMs }) => firstMs));
   if (spanMs < (plan.walkForward?.trainDays ?? 0) * DAY_MS) throw tooShort(plan);
-  await using lanes = new Lanes(plan, runsOfSearch(plan) * (1 + (plan.luck ?? 0)));
+  await using lanes = new Lanes(plan, runsOfSweep(plan));
   const watch = new ShortCutWatch();
   const sweep = await watch.runSoundly(() => sweepWith(plan, { lanes: lanes.all, watch }));
   return { ...sweep, hasShortCutFault: watch.hasFault };
@@ -103,6 +103,11 @@ export function runsOfSearch({
   seeds,
 }: Pick<SweepPlan, "space" | "search" | "trials" | "seeds">): number {
   return (search === "grid" ? space.size : Math.min(trials, space.size)) * seeds;
+}
+
+/** The same on the real history and those of the luck test. */
+export function runsOfSweep(plan: Parameters<typeof runsOfSearch>[0] & Pick<SweepPlan, "luck">): number {
+  return runsOfSearch(plan) * (1 + (plan.luck ?? 0));
 }
 
 /** Joins the variants that a walk-forward chooses. @param best the record of the best variant, if that is at hand */

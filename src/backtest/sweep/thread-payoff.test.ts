@@ -14,9 +14,9 @@ function runsUntilThreads({ runs, cores, clockMs, busyMs }: Record<"runs" | "cor
 test.each([
   ["twenty short runs", { runs: 20, cores: 16, clockMs: 40, busyMs: 40 }, undefined],
   ["many short runs", { runs: 900, cores: 2, clockMs: 10, busyMs: 10 }, 120],
-  ["a few long runs", { runs: 4, cores: 2, clockMs: 2_000, busyMs: 2_000 }, 1],
-  ["a table whose Python fills the second core", { runs: 1_000, cores: 2, clockMs: 4, busyMs: 7 }, undefined],
-  ["the same on eight cores", { runs: 1_000, cores: 8, clockMs: 4, busyMs: 7 }, 300],
+  ["a few long runs", { runs: 8, cores: 2, clockMs: 2_000, busyMs: 2_000 }, 1],
+  ["a table whose Python fills the second core", { runs: 5_000, cores: 2, clockMs: 8, busyMs: 12 }, undefined],
+  ["a table on eight cores", { runs: 1_000, cores: 8, clockMs: 4, busyMs: 7 }, 300],
   ["a table with a heavy function", { runs: 200, cores: 2, clockMs: 100, busyMs: 104 }, 9],
   ["one core", { runs: 900, cores: 1, clockMs: 500, busyMs: 10 }, undefined],
 ])("threads start only where they pay: %s", (_, job, expected) => {

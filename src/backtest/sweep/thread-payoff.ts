@@ -7,6 +7,9 @@ const STRETCH_MS_MIN = 300;
 /** About so much of the first stretch goes into compiling the engine, and does not come again. */
 const COLD_MS = 600;
 
+/** Threads share caches, and often the halves of one physical core, so each does less than one alone would. */
+const THREAD_EFFICIENCY = 0.75;
+
 /** How long something has taken. */
 export interface Spent {
   readonly clockMs: number;
@@ -49,8 +52,8 @@ export class ThreadPayoff {
     const clockMs = now.clockMs - start.clockMs;
     const warmMs = clockMs - this.#coldMs;
     if (warmMs < STRETCH_MS_MIN || this.#cores === 1) return false;
-    const idleShare = 1 - (now.busyMs - start.busyMs) / (this.#cores * clockMs);
-    const savedMsPerRun = (idleShare * warmMs) / this.#runs;
+    const savedShare = 1 - (now.busyMs - start.busyMs) / (THREAD_EFFICIENCY * this.#cores * clockMs);
+    const savedMsPerRun = (savedShare * warmMs) / this.#runs;
     this.#coldMs = 0;
     this.#runs = 0;
     this.#start = now;

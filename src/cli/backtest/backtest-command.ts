@@ -4,7 +4,12 @@ import { arePairsOfCoins } from "../shell/next-step.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { beginPhase } from "../../core/phase.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
-import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
+import {
+  barsOf,
+  loadInputs,
+  type BacktestInputs,
+  type BacktestSources,
+} from "../../backtest/inputs/backtest-inputs.ts";
 import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import { backtestSummary, storeBacktest, type StoredBacktest } from "../../backtest/results/backtest-output.ts";
 import { runChecked, type CheckedBacktest, type Checks } from "../../backtest/checked-backtest.ts";
@@ -172,7 +177,7 @@ export async function backtestCommand(
     if (luck !== undefined) {
       const { withLuck } = await import("../../backtest/luck/backtest-luck.ts");
       const { withWorkers } = await import("./with-workers.ts");
-      const job = { sources, inputs, settings, bar };
+      const job = { sources, inputs, settings, bar, runs: luck };
       checked = await unlessInterrupted(checked, ctrlC, () =>
         withWorkers(job, options, (workers) => withLuck(checked, { ...options, luck }, workers, options.runs)),
       );
@@ -211,10 +216,6 @@ export async function backtestCommand(
   } finally {
     bar.clear();
   }
-}
-
-function barsOf({ bars, others, book }: BacktestInputs): number {
-  return book === undefined ? others.reduce((sum, { count }) => sum + count, bars.count) : Infinity;
 }
 
 function goOn(): void {

@@ -122,7 +122,7 @@ async function stressStrategy(
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
   notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, codeFiles(file), swarm)]);
   using _ = beginPhase("running the stress tests");
-  const stress = await withWorkers({ sources, inputs, settings, bar }, options, (workers) =>
+  const stress = await withWorkers({ sources, inputs, settings, bar, runs: runsAtMost(extent) }, options, (workers) =>
     runStress({ ...workers, ...extent }),
   );
   return { stress, tested: { record: stress.record, inputs, settings } };

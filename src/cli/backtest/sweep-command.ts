@@ -6,7 +6,7 @@ import { checkVaried } from "../../backtest/inputs/parameter-faults.ts";
 import { checkSweptSwarm } from "../../backtest/swarm/asked-swarm.ts";
 import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.ts";
-import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
+import { checkSearch, runsOfSearch, runsOfSweep, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
 import { chooseSearch } from "../../backtest/sweep/declared-search.ts";
 import { storeSweep } from "../../backtest/sweep/sweep-output.ts";
 import {
@@ -104,7 +104,14 @@ export async function sweepCommand(
   checkRequest(options, { file, inputs, runs: runsOfSearch(plan), option: CONFIRM_COST });
   using _ = beginPhase("running the search");
   try {
-    const job = { sources: withBook, inputs, settings, bar, needsShield: !maySurviveCrash(options) };
+    const job = {
+      sources: withBook,
+      inputs,
+      settings,
+      bar,
+      runs: runsOfSweep(plan),
+      needsShield: !maySurviveCrash(options),
+    };
     const searched = await withWorkers(job, options, (workers) => runSweep({ ...plan, ...workers }));
     const sweep = judgeSweep(searched, outsideTests);
     notices.notes(sweep.best.findings);

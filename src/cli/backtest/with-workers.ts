@@ -7,10 +7,11 @@ import { keepTables } from "../../runs/python/kept-tables.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { CtrlC } from "./ctrl-c.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import type { BacktestInputs, BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
+import { type BacktestInputs, type BacktestSources, barsOf } from "../../backtest/inputs/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
 import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
+import { withJobFlags } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import { openFleet } from "./open-fleet.ts";
@@ -27,13 +28,15 @@ interface Job {
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   readonly bar: ProgressBar;
+  /** How many backtests it takes, at most. */
+  readonly runs: number;
   /** Whether a script must run on other threads alone. Python has its own process, and so can never take this one down. */
   readonly needsShield?: boolean;
 }
 
 /** Lends the threads of this machine, or the workers of `--queue`. @throws {UserError} also at Ctrl-C */
 export async function withWorkers<Result>(
-  { sources, inputs, settings, bar, needsShield = false }: Job,
+  { sources, inputs, settings, bar, runs, needsShield = false }: Job,
   flags: WorkerFlags,
   work: (workers: Workers) => Promise<Result>,
 ): Promise<Result> {
@@ -57,7 +60,7 @@ export async function withWorkers<Result>(
     // The first run then takes over the process that has read a Python file's `bars`.
     using _ = keepTables();
     closeProcesses(inputs.agent);
-    return await work({
+    const workers: Workers = {
       inputs: ofRuns,
       here: mayRunHere ? hereLane(ofRuns, { interruption, signal }) : undefined,
       askModel: inputs.askModel,
@@ -69,7 +72,8 @@ export async function withWorkers<Result>(
       signal,
       onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
       onDeclared: (done, total) => bar.update(0, `read the warm-up of ${done} of ${total} variants`),
-    });
+    };
+    return await withJobFlags(runs * barsOf(inputs), () => work(workers));
   } catch (error) {
     throw signal.aborted || error instanceof Interrupted
       ? new UserError("interrupted", { exitCode: ExitCode.interrupted })

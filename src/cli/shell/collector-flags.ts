@@ -16,6 +16,8 @@ const LATE_TURBOFAN = [
   { set: "--no-osr-from-maglev", usual: "--osr-from-maglev" },
 ];
 const SHORT_RUN_BARS = 200_000;
+/** In all runs of a job. Much of a short run's time goes into its start, which that compiler does not speed up. */
+const SHORT_JOB_BARS = 1_000_000;
 
 /**
  * V8 compacts the heap of a process that seems idle to it, as a desk that trades in real time does, and stops it for up
@@ -50,8 +52,17 @@ export function collectorFlagsFor(command: string): string[] {
  * Runs a backtest and its checks under V8's flags for that. They are taken back, because the caches of code depend on them.
  * @param bars of all its series; Infinity for a recording of books
  */
-export async function withBacktestFlags<Result>(bars: number, work: () => Promise<Result>): Promise<Result> {
-  const changes = HAS_FLAGS ? [YOUNG_OBJECTS, ...(bars < SHORT_RUN_BARS ? LATE_TURBOFAN : [])] : [];
+export function withBacktestFlags<Result>(bars: number, work: () => Promise<Result>): Promise<Result> {
+  return withFlags([YOUNG_OBJECTS, ...(bars < SHORT_RUN_BARS ? LATE_TURBOFAN : [])], work);
+}
+
+/** The same for a job of many backtests. @param bars of all its runs */
+export function withJobFlags<Result>(bars: number, work: () => Promise<Result>): Promise<Result> {
+  return withFlags(bars < SHORT_JOB_BARS ? LATE_TURBOFAN : [], work);
+}
+
+async function withFlags<Result>(wanted: typeof LATE_TURBOFAN, work: () => Promise<Result>): Promise<Result> {
+  const changes = HAS_FLAGS ? wanted : [];
   for (const { set } of changes) setFlagsFromString(set);
   try {
     return await work();
