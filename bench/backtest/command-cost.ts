@@ -20,7 +20,20 @@ export interface Cost {
 
 /** Runs `tradeswarm` in a new process. */
 export function costOf(args: readonly string[], checkout: string = CHECKOUT): Cost & { readonly output: string } {
-  const command = [process.execPath, "--import", PRINT_USAGE, join(checkout, "bin/tradeswarm.js"), ...args];
+  const { output, ...took } = timed([
+    process.execPath,
+    "--import",
+    PRINT_USAGE,
+    join(checkout, "bin/tradeswarm.js"),
+    ...args,
+  ]);
+  // The command and its supervisor print one each.
+  const peaks = Array.from(output.matchAll(USAGE), ([usage]) => (JSON.parse(usage) as NodeJS.ResourceUsage).maxRSS);
+  return { ...took, mib: Math.max(...peaks) / 1024, output: output.replaceAll(USAGE, "") };
+}
+
+/** Times any program from outside, from its start to its end. */
+export function timed(command: readonly string[]): Omit<Cost, "mib"> & { readonly output: string } {
   const startMs = performance.now();
   // Only a shell can tell the time of a strategy's Python processes.
   const printed = execFileSync("sh", ["-c", '"$@" && times', "sh", ...command], {
@@ -31,12 +44,6 @@ export function costOf(args: readonly string[], checkout: string = CHECKOUT): Co
   const times = TIMES.exec(printed);
   ok(times !== null, "the shell printed no times");
   const [userMinutes, userSeconds, systemMinutes, systemSeconds] = times.slice(1).map(Number);
-  // The command and its supervisor print one each.
-  const peaks = Array.from(printed.matchAll(USAGE), ([usage]) => (JSON.parse(usage) as NodeJS.ResourceUsage).maxRSS);
-  return {
-    seconds: 60 * (userMinutes + systemMinutes) + userSeconds + systemSeconds,
-    clockSeconds,
-    mib: Math.max(...peaks) / 1024,
-    output: printed.slice(0, times.index).replaceAll(USAGE, ""),
-  };
+  const seconds = 60 * (userMinutes + systemMinutes) + userSeconds + systemSeconds;
+  return { seconds, clockSeconds, output: printed.slice(0, times.index) };
 }

@@ -7,8 +7,7 @@ import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import type { Performance } from "../../src/runs/performance/performance.ts";
 import { type BenchRow, spreadOf } from "../row.ts";
 import { writeCandles, writeShares } from "./candles.ts";
-import { costOf } from "./command-cost.ts";
-import { python } from "./peers.ts";
+import { type Cost, costOf, timed } from "./command-cost.ts";
 import { SINGLE_RUN } from "./single-run.ts";
 
 const bench = "Python";
@@ -98,12 +97,13 @@ function ownRun({ file }: Job, data: string, runs: string): Run {
 }
 
 /** @throws {Error} unless it closes as many trades as we do, and makes the same profit to the cent */
-export function peerRun(name: string, data: string, ours: Run): Run | undefined {
-  const theirs = python(["python/peer_cross.py", name, data]) as Run | undefined;
-  if (theirs === undefined) return undefined;
+export function peerRun(name: string, data: string, ours: Run): Omit<Cost, "mib"> | undefined {
+  const { output, ...took } = timed(["python3", join(import.meta.dirname, "python/peer_cross.py"), name, data]);
+  const theirs = JSON.parse(output.trim().split("\n").at(-1) ?? "") as Omit<Run, "seconds"> | null;
+  if (theirs === null) return undefined;
   ok(
     ours.trades > 0 && ours.trades === theirs.trades && Math.abs(ours.profit - theirs.profit) < 0.01,
     `${ours.trades} trades make ${ours.profit}, but ${theirs.trades} make ${theirs.profit} in ${name}`,
   );
-  return theirs;
+  return took;
 }

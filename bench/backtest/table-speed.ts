@@ -116,10 +116,8 @@ function backtestTurn(job: Job, data: string, baseline: string | undefined): Tur
   const ours = ownRun(job, data);
   const earlier = baselineRun(job, data, { baseline, ours });
   const { trades, totalReturn } = ours.result.performance;
-  const startMs = performance.now();
   const peer = peerRun("backtesting", dirname(data), { ...ours, trades, profit: (totalReturn ?? NaN) * CASH });
-  const clockSeconds = (performance.now() - startMs) / 1_000;
-  return { job, ours, others: { "backtesting.py": peer && { seconds: peer.seconds, clockSeconds }, ...earlier } };
+  return { job, ours, others: { "backtesting.py": peer, ...earlier } };
 }
 
 function sweepTurns(jobs: readonly Job[], data: string, baseline: string | undefined): Turn[] {

@@ -1,12 +1,12 @@
 """Runs the rule of cross.py in another backtester: peer_cross.py PACKAGE FOLDER.
 
-Prints the CPU seconds of the whole process, the closed trades and the profit. Exits with 3 if the package is missing.
+Prints the closed trades and the profit, or null if the package is missing. Time it from outside: a clock in here would
+miss the end of the interpreter, which takes a fifth of a short run.
 """
 
 import importlib.util
 import json
 import sys
-import time
 import warnings
 from pathlib import Path
 
@@ -64,7 +64,7 @@ def backtrader(frames):
 
 def main(package, folder):
     if importlib.util.find_spec(package) is None:
-        sys.exit(3)
+        return print("null")
     import pandas
 
     warnings.simplefilter("ignore")
@@ -72,7 +72,7 @@ def main(package, folder):
     for frame in frames:
         frame.index = pandas.to_datetime(frame.index, unit="ms" if frame.index.name == "time" else None)
     trades, profit = {"backtesting": backtesting, "backtrader": backtrader}[package](frames)
-    print(json.dumps({"seconds": time.process_time(), "trades": trades, "profit": profit}))
+    print(json.dumps({"trades": trades, "profit": profit}))
 
 
 main(*sys.argv[1:])
