@@ -29,6 +29,8 @@ export interface Workers {
   readonly remote?: Lane | undefined;
   /** Runs on this thread until other threads pay. Without it, the first of those does. */
   readonly here?: LocalLane | undefined;
+  /** Is called once, when the job is about to use all its threads. */
+  readonly beforeThreads?: () => void;
   readonly askModel?: AskModel | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;
@@ -47,14 +49,19 @@ export class Lanes implements AsyncDisposable {
 
   /** @param runs how many the job has, at most */
   constructor(given: Workers, runs: number) {
-    const { inputs, workers, remote, here, signal, onProgress, askModel } = given;
+    const { inputs, workers, remote, here, signal, onProgress, askModel, beforeThreads } = given;
     const ended = AbortSignal.any([this.#closing.signal, signal ?? this.#closing.signal]);
     const length = remote === undefined ? workers : 0;
     this.#threads = Array.from({ length }, () => new SweepThread(inputs, ended, workers, askModel));
     this.#onProgress = onProgress;
     if (remote !== undefined) this.all = Array.from({ length: workers }, () => remote);
-    else if (needsThreads(given, runs)) this.all = this.#threads;
-    else this.all = openedOnDemand(here ?? this.#threads[0], this.#threads, new ThreadPayoff(runs, workers));
+    else if (needsThreads(given, runs)) {
+      beforeThreads?.();
+      this.all = this.#threads;
+    } else {
+      const payoff = new ThreadPayoff(runs, workers);
+      this.all = openedOnDemand(here ?? this.#threads[0], this.#threads, { payoff, beforeThreads });
+    }
   }
 
   /** @param keep takes what is needed of each answer, so that the rest can be freed */
@@ -83,11 +90,18 @@ function needsThreads({ inputs, askModel }: Workers, runs: number): boolean {
 }
 
 /** @param first does all the work until the threads pay, and then leaves it to them */
-function openedOnDemand(first: LocalLane, threads: readonly LocalLane[], payoff: ThreadPayoff): Lane[] {
+function openedOnDemand(
+  first: LocalLane,
+  threads: readonly LocalLane[],
+  { payoff, beforeThreads }: { readonly payoff: ThreadPayoff; readonly beforeThreads: Workers["beforeThreads"] },
+): Lane[] {
   const opening = Promise.withResolvers<void>();
   let leader = first;
+  let isOpen = false;
   const onRuns = (count: number): void => {
-    if (!payoff.paysAfter(count)) return;
+    if (isOpen || !payoff.paysAfter(count)) return;
+    isOpen = true;
+    beforeThreads?.();
     leader = threads[0];
     opening.resolve();
   };

@@ -11,7 +11,7 @@ import { type BacktestInputs, type BacktestSources, barsOf } from "../../backtes
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
 import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
-import { withJobFlags } from "../shell/collector-flags.ts";
+import { giveThreadsRoom, withJobFlags } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import { openFleet } from "./open-fleet.ts";
@@ -60,7 +60,9 @@ export async function withWorkers<Result>(
     // The first run then takes over the process that has read a Python file's `bars`.
     using _ = keepTables();
     closeProcesses(inputs.agent);
+    using forThreads = new DisposableStack();
     const workers: Workers = {
+      beforeThreads: () => void forThreads.use(giveThreadsRoom()),
       inputs: ofRuns,
       here: mayRunHere ? hereLane(ofRuns, { interruption, signal }) : undefined,
       askModel: inputs.askModel,

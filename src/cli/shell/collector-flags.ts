@@ -61,6 +61,15 @@ export function withJobFlags<Result>(bars: number, work: () => Promise<Result>):
   return withFlags(bars < SHORT_JOB_BARS ? LATE_TURBOFAN : [], work);
 }
 
+/**
+ * For the threads that start until it is disposed of. Each full collection drops the compiled code that knew an earlier run's
+ * objects, so they come only once a heap has 128 MiB. That saves a fifth of a long sweep's time.
+ */
+export function giveThreadsRoom(): Disposable {
+  if (HAS_FLAGS) setFlagsFromString("--initial-old-space-size=128");
+  return { [Symbol.dispose]: () => void (HAS_FLAGS && setFlagsFromString("--initial-old-space-size=0")) };
+}
+
 async function withFlags<Result>(wanted: typeof LATE_TURBOFAN, work: () => Promise<Result>): Promise<Result> {
   const changes = HAS_FLAGS ? wanted : [];
   for (const { set } of changes) setFlagsFromString(set);
