@@ -79,10 +79,13 @@ export class PostedRequests {
     const [{ file }] = this.#posted;
     const fields = this.#python.takeReply(limitMs) as { readonly tookMs: number; readonly hasFile?: true };
     TABLE_TIME.ms += fields.tookMs;
-    const bytes = fields.hasFile ? boundedFile(file, BytesMax.table) : Buffer.alloc(0);
-    if (fields.hasFile) rmSync(file);
     this.#posted.shift();
-    return { fields, bytes };
+    if (fields.hasFile !== true) return { fields, bytes: Buffer.alloc(0) };
+    try {
+      return { fields, bytes: boundedFile(file, BytesMax.table) };
+    } finally {
+      rmSync(file, { force: true });
+    }
   }
 }
 
