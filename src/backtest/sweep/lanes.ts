@@ -13,7 +13,7 @@ const SMALL_JOB_BARS_MAX = 10_000_000;
 
 /** Something that takes work. */
 interface Place {
-  /** Set if it must wait for this before it does. */
+  /** If set, it takes no work before this promise is fulfilled. */
   readonly opened?: Promise<void> | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface Workers {
   readonly workers: number;
   /** Replaces the threads, and gets `workers` tasks at a time. */
   readonly remote?: Lane | undefined;
-  /** Runs on this thread until other threads pay. Without it, the first of those does. */
+  /** Makes the runs on this thread until more threads pay. If it is left out, one other thread makes them until then. */
   readonly here?: LocalLane | undefined;
   /** Is called once, when the job is about to use all its threads. */
   readonly beforeThreads?: () => void;
@@ -81,7 +81,7 @@ export class Lanes implements AsyncDisposable {
   }
 }
 
-/** Whether that is plain before the first run. Advisers mostly wait, and only a thread's end frees the copies of a script. */
+/** Whether a job should use all threads from its start. Advisers mostly wait, and only a thread's end frees the copies of a script. */
 function needsThreads({ inputs, askModel }: Workers, runs: number): boolean {
   if (askModel !== undefined) return true;
   if (isPythonFile(inputs.agentPath ?? "")) return false;

@@ -41,11 +41,8 @@ export function takeShortCut(
   { keepsRows }: { readonly keepsRows: boolean },
 ): ShortRun | Obstacle {
   const parameters = options.parameters ?? {};
-  const made = unlessFailed(() => source.made(parameters));
-  if (made === undefined) {
-    closeProcesses(options.agent);
-    return NOT_MADE;
-  }
+  const made = madeTable(options, source);
+  if (made === undefined) return NOT_MADE;
   const shared = sharedStageFor(options, made);
   if ("obstacle" in shared) return shared;
   const { stage, candles } = shared;
@@ -72,20 +69,24 @@ export function takeShortCut(
   return { record, tally: recorder.tally };
 }
 
-function hasSoundTerms({ terms }: MadeTable, { candles }: SharedStage): boolean {
-  const check = (): true => {
-    checkTerms(terms, candles.market);
-    return true;
-  };
-  return unlessFailed(check) ?? false;
+/** @returns undefined if the class fails for these parameters, which also ends its process */
+function madeTable(options: BacktestOptions, source: TableSource): MadeTable | undefined {
+  try {
+    return source.made(options.parameters ?? {});
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    closeProcesses(options.agent);
+    return undefined;
+  }
 }
 
-function unlessFailed<Result>(work: () => Result): Result | undefined {
+function hasSoundTerms({ terms }: MadeTable, { candles }: SharedStage): boolean {
   try {
-    return work();
+    checkTerms(terms, candles.market);
+    return true;
   } catch (error) {
-    if (error instanceof UserError) return undefined;
-    throw error;
+    if (!(error instanceof UserError)) throw error;
+    return false;
   }
 }
 
