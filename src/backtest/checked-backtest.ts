@@ -1,5 +1,7 @@
 import { resolve } from "node:path";
+import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { loadFreshAgent } from "../runs/inputs/agent-modules.ts";
+import { swarmOf } from "../runs/inputs/swarm-module.ts";
 import { keepTables } from "../runs/python/kept-tables.ts";
 import { beginJob } from "../runs/watchdog/job-size.ts";
 import { timeText } from "../data/time/bar-time.ts";
@@ -96,9 +98,11 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const tape = new OrderTape();
   const tables: ComputedTables[] = [];
   const listeners = { onCommand: tape.onCommand, onDivided: job.onDivided, onDecision: job.onDecision };
+  const mayBeFreqtrade = (remoteOf(inputs.agent) ?? swarmOf(inputs.agent)) !== undefined;
+  const whyFindings = mayBeFreqtrade ? (await import("../runs/freqtrade/why.ts")).whyFindings : undefined;
   const { record, answers } = await withConsole(job.keepsConsole === true ? "unchanged" : "stderr", () =>
     runWithServices(
-      { ...options, ...listeners, plots: "columns", onTables: (each) => void tables.push(each) },
+      { ...options, ...listeners, whyFindings, plots: "columns", onTables: (each) => void tables.push(each) },
       inputs.services,
     ),
   );

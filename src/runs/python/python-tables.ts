@@ -118,6 +118,12 @@ export class PythonTables implements TableSource {
     return { lookAhead, warmUp, usedColumns };
   }
 
+  why(parameters: unknown, run: object): ReturnType<TableSource["why"]> {
+    // It may call the function once for each market.
+    const { fields } = this.#requests.ask({ kind: "why", parameters, ...run }, this.#callMsMax * (1 + this.#sent.size));
+    return (fields as { readonly findings: ReturnType<TableSource["why"]> }).findings;
+  }
+
   /** Forgets the replies for other parameters or candles, and sends the candles that the other side lacks. */
   #choose(parameters: unknown, candles: readonly Candles[]): void {
     const text = JSON.stringify(parameters);

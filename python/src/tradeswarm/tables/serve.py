@@ -76,6 +76,10 @@ class TableServer:
                 return self._all_signals(table, request)
             case "weights":
                 return self._all_weights(table, request)
+            case "why":
+                from ..freqtrade.why.findings import findings_of
+
+                return {"findings": findings_of(request, table, self._candles_of)}
         return self._check(table, request)
 
     def _table(self, parameters: dict[str, object]) -> Table:

@@ -5,7 +5,9 @@ import traceback
 from collections.abc import Mapping
 from typing import Any
 
+import numpy as np
 import pandas as pd
+from numpy.typing import NDArray
 
 from ..strategy.loading import check_parameters
 from ..strategy.pipe import fields
@@ -35,6 +37,7 @@ class Table:
         """That of the last call."""
         self.last_whole: tuple[Candles, Signals | Numbers] | None = None
         """What the last call on all rows has given."""
+        self._whole_flags: dict[Candles, NDArray[np.uint8]] = {}
         self._is_kept = is_kept
         self._is_used = False
         self._words = words_of(self.kind)
@@ -61,7 +64,14 @@ class Table:
         signals = Signals(returned, cut, candles.markets[0], refuses_near_misses=self.strategy._refuses_near_misses)
         if cut is candles.whole:
             self.last_whole = (candles, signals)
+            self._whole_flags[candles] = signals.flags
         return signals
+
+    def whole_flags(self, candles: Candles) -> NDArray[np.uint8]:
+        """Those of `signals` on all rows, which are computed only if that has not been done."""
+        if candles not in self._whole_flags:
+            self.signals(candles, candles.whole)
+        return self._whole_flags[candles]
 
     def weights(self, candles: Candles, cut: Cut) -> Weights:
         weights = weights_of(self._call("weights", cut), cut, candles.symbols)

@@ -17,7 +17,7 @@ import type { SeriesName } from "./remote-series.ts";
 const VERSION = 1;
 
 /** Only a backtest sends any but `window`. */
-type TableRequest = "window" | "candles" | "signals" | "weights" | "check";
+type TableRequest = "window" | "candles" | "signals" | "weights" | "check" | "why";
 
 export interface RemoteRequest {
   /** Only a backtest sends `turns`. `next` is never sent: it stands for a turn that the other side has had. See turn-queue.ts. */

@@ -67,4 +67,9 @@ export interface TableSource {
   weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable;
   /** Computes the tables again on what a desk would see. */
   check(job: TableJob, depth: CheckDepth): TableOutcomes;
+  /** Asks a Freqtrade file about the backtest that has just ended. See src/runs/freqtrade/why.ts. */
+  why(
+    parameters: unknown,
+    run: object,
+  ): readonly { readonly severity: "warning" | "note"; readonly sentence: string }[];
 }

@@ -1,0 +1,1 @@
+"""Says why a backtest's profit differs from Freqtrade's. The engine's side is src/runs/freqtrade/why.ts."""

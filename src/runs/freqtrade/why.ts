@@ -1,0 +1,29 @@
+// Why a backtest's profit differs from Freqtrade's. It is counted in python/src/tradeswarm/freqtrade/why/.
+import type { AgentFactory } from "../../agents/port.ts";
+import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import type { Finding, RoundTrip, TrackRecord } from "../performance/track-record.ts";
+import { FREQTRADE, type RunTerms } from "./declared.ts";
+
+/** A backtest of a Freqtrade file that has ended, and whose process still runs. */
+export interface EndedRun extends RunTerms {
+  readonly agent: AgentFactory<never> | undefined;
+  readonly record: TrackRecord;
+  /** The fee rate of each traded symbol, in the order in which they get free slots. */
+  readonly fees: readonly (readonly [symbol: string, rate: number])[];
+}
+
+/** Each difference that has happened, with its trades and money, and each callback that has failed. @throws {UserError} */
+export function whyFindings({ agent, record, parameters, fees, positionsMax }: EndedRun): Finding[] {
+  const { startMs, currency } = record;
+  const trades = [...record.trades, ...record.openTrades].map((trade) => rowOf(trade));
+  const question = { fees, trades, startMs, currency, slots: positionsMax, leverage: 1 };
+  const findings = remoteOf(agent)?.tables()?.why(parameters, question) ?? [];
+  return findings.map((finding) => ({ check: FREQTRADE, ...finding }));
+}
+
+/** In the order of `Trade` in why/run.py. */
+function rowOf(trade: RoundTrip): unknown[] {
+  const { instrument, entryMs, exitMs, entryPrice, exitPrice, profit, funding, exitReason = null } = trade;
+  const [side, qty] = [trade.side === "long" ? 1 : -1, trade.qty * (trade.pointValue ?? 1)];
+  return [instrument, side, entryMs, exitMs, qty, entryPrice, exitPrice, profit, funding, exitReason];
+}
