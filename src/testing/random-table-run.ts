@@ -103,6 +103,8 @@ export function tableAgent({ terms, warmUp, signalsOf }: MadeUpTable): AgentFact
     made: () => ({ terms, words: [] }),
     signals: (parameters, candles) => signalsOf(candles, parameters),
     weights: () => assert(false, "this table has signals") as never,
+    offer: () => {},
+    computeColumns: () => assert(false, "this table has no handlers"),
     check: () => ({ lookAhead: passed, warmUp: passed, usedColumns: [] }),
   };
   const remote: Remote = {
@@ -112,6 +114,7 @@ export function tableAgent({ terms, warmUp, signalsOf }: MadeUpTable): AgentFact
     onlyTalks: () => false,
     loaded: () => loaded,
     tables: () => source,
+    columns: () => source,
     close: () => undefined,
   };
   const create = defineAgent((setup) =>

@@ -59,6 +59,8 @@ export function checksOf(subject: CheckSubject): Check[] {
 function tableJudge(subject: CheckSubject): (name: keyof TableVerdict, byReruns: Judge) => Judge {
   const { tables = [], record, isThorough, budget } = subject;
   const isAllTables = tables.length === (record.members?.length ?? 1);
+  // A callback can peek at a column's later rows, which only a rerun shows. Its columns alone need a warm-up.
+  const hasCallbacks = tables.some(({ hasHandlers }) => hasHandlers);
   const check = (): TableVerdict => {
     budget?.spend((TABLE_COST * tables.length) / (record.members?.length ?? 1));
     return checkTables(tables, { isThorough, isBudgeted: budget !== undefined, isNamed: record.members !== undefined });
@@ -67,7 +69,8 @@ function tableJudge(subject: CheckSubject): (name: keyof TableVerdict, byReruns:
   return (name, byReruns) => async (_, sharers) => {
     if (tables.length === 0) return byReruns(subject, sharers);
     verdict ??= await (subject.interruptibly?.(check) ?? check());
-    const ofReruns = isAllTables ? undefined : await byReruns(subject, sharers);
+    const needsReruns = !isAllTables || (hasCallbacks && name === "lookAhead");
+    const ofReruns = needsReruns ? await byReruns(subject, sharers) : undefined;
     return ofReruns === undefined ? verdict[name] : joinedOutcome([verdict[name], ofReruns]);
   };
 }

@@ -44,7 +44,7 @@ function verdictOn(
   { isThorough = false, isBudgeted = false, isNamed }: TableCheckOptions,
 ): TableVerdict {
   const { remote, name } = tables;
-  const source = remote.tables();
+  const source = remote.columns();
   assert(source !== undefined, "the file is still a table");
   try {
     const budgetAdvice = isBudgeted ? BUDGET_ADVICE : undefined;

@@ -12,8 +12,6 @@ import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { runningAgents } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 
-type Group = Scenario["agents"][number];
-
 /** Code that names Freqtrade, or that does not import this package and so has its base class from elsewhere. */
 const MAY_BE_FREQTRADES = /freqtrade|^(?![^]*(?:from|import) tradeswarm)/;
 
@@ -27,13 +25,12 @@ export async function differencesIn(scenario: Scenario, file: string, desks?: re
   const byPath = Map.groupBy(groups, (group) => resolve(dirname(file), group.file));
   const found = new Map<string, Finding>();
   for (const [path, ofFile] of byPath) {
-    const declared = isPythonFile(path) ? await withConsole("stderr", () => declaredBy(path)) : undefined;
     const prefix = byPath.size > 1 ? `${parse(path).base}: ` : "";
-    const ownBarMs = parseInterval(declared?.interval ?? "") ?? MINUTE_MS;
-    for (const group of ofFile) {
+    for (const group of isPythonFile(path) ? ofFile : []) {
+      const declared = await withConsole("stderr", () => declaredBy(path, group.parameters));
+      const ownBarMs = parseInterval(declared?.interval ?? "") ?? MINUTE_MS;
       const barMs = group.barInterval === undefined ? ownBarMs : group.barInterval / NS_PER_MILLISECOND;
-      const terms = { parameters: group.parameters, positionsMax: positionsMaxOf(scenario, group), barMs };
-      for (const finding of differenceFindings(declared, terms))
+      for (const finding of differenceFindings(declared, { barMs }))
         found.set(prefix + finding.sentence, { ...finding, sentence: prefix + finding.sentence });
     }
   }
@@ -52,23 +49,11 @@ export function refuseDifferences(file: string, differences: readonly Finding[])
     );
 }
 
-async function declaredBy(path: string): Promise<FreqtradeFile | undefined> {
+async function declaredBy(path: string, parameters: unknown): Promise<FreqtradeFile | undefined> {
   const create = await loadIfItHas(path, MAY_BE_FREQTRADES);
   try {
-    return freqtradeFileOf(create);
+    return freqtradeFileOf(create, parameters);
   } finally {
     remoteOf(create)?.close();
   }
-}
-
-/** Limits that begin later in the run do not count. */
-function positionsMaxOf({ venues, desks }: Scenario, group: Group): number {
-  const limits = (desks.find(({ name }) => name === group.desk)?.limits ?? []).filter(
-    ({ limit, at, scope, of }) =>
-      limit === "positionsMax" &&
-      at === undefined &&
-      (scope === "portfolio" || (scope === "strategy" && of === (group.strategy ?? group.name))),
-  );
-  const markets = venues.flatMap(({ instruments }) => instruments).length;
-  return Math.min(markets, ...limits.map(({ value }) => Number(value)));
 }

@@ -9,6 +9,13 @@ export const FREQTRADE = "freqtrade";
 export interface FreqtradeFile {
   /** Its `timeframe`, as `bars` spells it. */
   readonly interval?: string | null;
+  /** How many positions it may have at once; null for any number. */
+  readonly slots: number | null;
+  /** The pairs that it reads beside its own, such as "BTC/USDT". */
+  readonly otherPairs: readonly string[];
+  /** The most that its callback asks for in futures; 1 without one. */
+  readonly leverage: number;
+  readonly canShort: boolean;
   readonly parameters: readonly DeclaredParameter[];
   readonly differences: readonly Difference[];
 }
@@ -28,10 +35,6 @@ export interface Difference {
   readonly text: string;
   /** Whether a live desk's orders or exits differ. */
   readonly changesTrades: boolean;
-  /** It does not hold if the run sets this parameter. */
-  readonly unlessSet?: string;
-  /** It does not hold if the run can have no more positions than this. */
-  readonly unlessPositionsMax?: number;
   /** It does not hold if this time is a whole number of the run's bars. */
   readonly unlessBarsDivideMs?: number;
 }
@@ -44,17 +47,23 @@ export interface RunTerms {
   readonly barMs: number;
 }
 
-/** Starts the strategy's process if none runs. @returns undefined for any other strategy @throws {UserError} */
-export function freqtradeFileOf(create: AgentFactory<never> | undefined): FreqtradeFile | undefined {
-  const declared = remoteOf(create)?.loaded().table?.declared as { readonly freqtrade?: FreqtradeFile } | undefined;
-  return declared?.freqtrade;
+/**
+ * What it says under these parameters. Starts the strategy's process if none runs.
+ * @returns undefined for any other strategy
+ * @throws {UserError}
+ */
+export function freqtradeFileOf(
+  create: AgentFactory<never> | undefined,
+  parameters: unknown = {},
+): FreqtradeFile | undefined {
+  const remote = remoteOf(create);
+  if (remote?.loaded().isFreqtrade !== true) return undefined;
+  return (remote.columns()?.made(parameters).declared as { readonly freqtrade: FreqtradeFile }).freqtrade;
 }
 
 /** Each difference that holds in a run. Those that change live trades are warnings, and the rest are notes. */
-export function differenceFindings(file: FreqtradeFile | undefined, terms: RunTerms): Finding[] {
+export function differenceFindings(file: FreqtradeFile | undefined, terms: Pick<RunTerms, "barMs">): Finding[] {
   return (file?.differences ?? [])
-    .filter(({ unlessSet }) => unlessSet === undefined || !Object.hasOwn(terms.parameters, unlessSet))
-    .filter(({ unlessPositionsMax = 0 }) => terms.positionsMax > unlessPositionsMax)
     .filter(({ unlessBarsDivideMs }) => unlessBarsDivideMs === undefined || unlessBarsDivideMs % terms.barMs !== 0)
     .map(({ setting, text, changesTrades }) => ({
       check: FREQTRADE,

@@ -106,6 +106,14 @@ export class PythonTables implements TableSource {
     return table;
   }
 
+  offer(parameters: unknown, candles: readonly Candles[]): void {
+    this.#choose(parameters, candles);
+  }
+
+  computeColumns({ timeoutMs }: CallOptions): void {
+    this.#ask({ kind: "columns" }, { timeoutMs: Math.max(timeoutMs ?? 0, TABLE_MS_MAX) * this.#sent.size });
+  }
+
   check({ candles, ...job }: TableJob, depth: CheckDepth): TableOutcomes {
     const { parameters, startMs, ownColumns } = job;
     this.#choose(parameters, candles);
@@ -136,7 +144,8 @@ export class PythonTables implements TableSource {
     const fresh = candles.filter((each) => !areEqual(each, this.#sent.get(each.symbol)));
     if (fresh.length === 0) return;
     this.#weights = undefined;
-    for (const { symbol } of fresh) this.#signals.delete(symbol);
+    // A table may read the other markets too.
+    if (fresh.some(({ symbol }) => this.#sent.has(symbol))) this.#signals.clear();
     this.#asked = undefined;
     const file = scratchPath();
     try {

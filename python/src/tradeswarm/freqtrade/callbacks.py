@@ -1,68 +1,114 @@
-"""Refuses a file whose callbacks would have an effect in Freqtrade, since none of them is called here."""
+"""Tells from a file's code whether it is a table, needs handlers, or uses what cannot run here."""
 
 import dis
 from collections.abc import Iterator
 from types import CodeType, FunctionType
 
-from .fates import BOT_METHODS, CALLBACKS, FREQAI_METHODS, OWN_STOPLOSS, Argument
+from .fates import BOT_METHODS, CALLBACKS, FREQAI_METHODS, LIMIT_CALLBACKS, OWN_STOPLOSS, Argument
+from .informative import informatives_of
 from .interface import IStrategy
-from .refusals import NEEDS_HANDLERS, NO_FREQAI, OTHER_CANDLES, refuse
+from .provider import is_traded_price
+from .timeframes import is_multiple
 
 _WITHOUT_EFFECT = ("RESUME", "NOP", "COPY_FREE_VARS", "RETURN_VALUE", "EXTENDED_ARG")
 _COMPUTED = object()
+_OF_THE_ACCOUNT = {
+    *("wallets", "get_trades_proxy", "get_open_trades", "get_open_trade_count", "total_open_trades_stakes"),
+    *("get_total_closed_profit", "lock_pair", "is_pair_locked", "PairLocks"),
+}
+READS_CANDLES = {"get_pair_dataframe", "ohlcv", "historic_ohlcv"}
 
 
 def check_methods(kind: type[IStrategy]) -> None:
     for names in (("populate_entry_trend", "populate_buy_trend"), ("populate_exit_trend", "populate_sell_trend")):
         if not any(overrides(kind, name) for name in names):
             raise TypeError(f"{kind.__name__}: expected the method {names[0]}, found none")
+
+
+def obstacles_in(kind: type[IStrategy]) -> list[str]:
+    """What cannot run here under any settings."""
+    found = []
     if "freqai" in names_in(kind) and any(overrides(kind, name) for name in FREQAI_METHODS):
-        refuse("self.freqai", NO_FREQAI)
+        found.append("FreqAI, whose models are not trained here")
+    if names := [name for name in BOT_METHODS if overrides(kind, name)]:
+        found.append(f"its own {', '.join(names)}, in place of the bot's workings")
+    if types := {each.candle_type for _, each in informatives_of(kind) if not is_traded_price(each.candle_type)}:
+        found.append(f"@informative with candles of {', '.join(sorted(map(str, types)))}, and not of traded prices")
+    return found
 
 
-def check_callbacks(strategy: IStrategy) -> None:
-    kind = type(strategy)
-    found = [name for name in _working_callbacks(kind) if _is_switched_on(strategy, name)]
-    found += [name for name in BOT_METHODS if overrides(kind, name)]
-    if found == ["leverage"]:
-        refuse("callback leverage", "take it out of the file, and give --leverage")
-    if found:
-        raise TypeError(
-            f"Freqtrade's callbacks are not supported, and {kind.__name__} has {', '.join(found)}: "
-            f"take {'it' if len(found) == 1 else 'them'} out of the file, or {NEEDS_HANDLERS}"
-        )
+def obstacles_under_settings(strategy: IStrategy) -> list[str]:
+    kind, found = type(strategy), []
+    # Freqtrade itself calls them only for limit orders.
+    limited = [side for side in ("entry", "exit") if order_type_of(strategy, side) != "market"]
+    names = [name for name in working_callbacks(kind) if set(LIMIT_CALLBACKS.get(name, ())) & set(limited)]
+    if names:
+        found.append(f"{', '.join(names)}: callbacks of limit orders, where all orders here trade at the market")
+    own = getattr(strategy, "timeframe", None)
+    if own and (
+        others := {each.timeframe for _, each in informatives_of(kind) if not is_multiple(each.timeframe, own)}
+    ):
+        found.append(f"@informative with {', '.join(sorted(others))}, which is no multiple of its timeframe {own}")
+    return found
 
 
-def check_other_candles(strategy: IStrategy) -> None:
-    """The call itself is refused too, but a desk would get that far only at its first close."""
-    kind = type(strategy)
-    if "get_pair_dataframe" in names_in(kind, "populate_") and overrides(kind, "informative_pairs"):
-        steps = {step.opname for step in dis.get_instructions(kind.informative_pairs)}
-        if not steps <= {*_WITHOUT_EFFECT, "BUILD_LIST"}:
-            refuse("self.dp.get_pair_dataframe, with informative_pairs,", OTHER_CANDLES)
+def refuse_obstacles(kind: type[IStrategy], obstacles: list[str]) -> None:
+    if obstacles:
+        raise TypeError(f"{kind.__name__} uses what cannot run here:" + "".join(f"\n- {each}" for each in obstacles))
+
+
+def order_type_of(strategy: IStrategy, side: str) -> object:
+    types = strategy.order_types if isinstance(strategy.order_types, dict) else {}
+    return types.get(side, types.get({"entry": "buy", "exit": "sell"}.get(side, side), "limit"))
+
+
+def reads_account(kind: type[IStrategy]) -> bool:
+    """Whether its code needs more than candles. A config.json may turn on a callback that the file has turned off."""
+    has_callbacks = any(name not in LIMIT_CALLBACKS for name in working_callbacks(kind))
+    # A table's copy on a desk has only its own pair, and those that the file names.
+    in_columns = names_in(kind, left_out="informative_pairs")
+    reads_all_pairs = "current_whitelist" in in_columns and not READS_CANDLES.isdisjoint(in_columns)
+    return has_callbacks or reads_all_pairs or not _OF_THE_ACCOUNT.isdisjoint(in_columns)
 
 
 def switched_off_callbacks(strategy: IStrategy) -> list[str]:
-    return [name for name in _working_callbacks(type(strategy)) if not _is_switched_on(strategy, name)]
+    return [name for name in working_callbacks(type(strategy)) if not _is_switched_on(strategy, name)]
 
 
 def trails_by_callback(strategy: IStrategy) -> bool:
     """Freqtrade's own `custom_stoploss` returns `stoploss`, which then counts from each new price."""
-    kind = type(strategy)
-    return bool(strategy.use_custom_stoploss) and (
-        not overrides(kind, "custom_stoploss") or _result_of(getattr(kind, "custom_stoploss")) == OWN_STOPLOSS  # noqa: B009
-    )
+    return bool(strategy.use_custom_stoploss) and _result_of(type(strategy).custom_stoploss) == OWN_STOPLOSS
 
 
 def overrides(kind: type[IStrategy], name: str) -> bool:
     return getattr(kind, name, None) is not getattr(IStrategy, name, None)
 
 
-def names_in(kind: type[IStrategy], prefix: str = "") -> set[str]:
-    """The attributes, globals and texts that the file's methods mention, or only those whose names begin so."""
+def names_in(kind: type[IStrategy], left_out: str = "") -> set[str]:
+    """The attributes, globals and texts that the file's methods mention."""
     owners = [owner for owner in kind.__mro__ if owner is not IStrategy]
-    methods = [member for owner in owners for name, member in vars(owner).items() if name.startswith(prefix)]
+    methods = [member for owner in owners for name, member in vars(owner).items() if name != left_out]
     return {name for method in methods if isinstance(method, FunctionType) for name in _names_of(method.__code__)}
+
+
+def working_callbacks(kind: type[IStrategy]) -> list[str]:
+    own = {name: getattr(kind, name) for name in CALLBACKS if overrides(kind, name)}
+    # Some files keep a number under the name `leverage`, which a bot on a spot market never calls.
+    return [name for name in own if callable(own[name]) and _result_of(own[name]) not in CALLBACKS[name].idle_results]
+
+
+def is_fixed(method: object) -> bool:
+    """Whether a method reads none of the facts that it is given, such as the pair or the price."""
+    if not isinstance(method, FunctionType):
+        return False
+    code = method.__code__
+    read = {
+        name
+        for step in dis.get_instructions(code)
+        if "LOAD_FAST" in step.opname or step.opname == "LOAD_DEREF"
+        for name in (step.argval if isinstance(step.argval, tuple) else (step.argval,))
+    }
+    return read <= {"self", "max_leverage", "proposed_leverage"} and "dp" not in code.co_names
 
 
 def _names_of(code: CodeType) -> Iterator[str]:
@@ -72,12 +118,6 @@ def _names_of(code: CodeType) -> Iterator[str]:
             yield constant
         elif isinstance(constant, CodeType):
             yield from _names_of(constant)
-
-
-def _working_callbacks(kind: type[IStrategy]) -> list[str]:
-    own = {name: getattr(kind, name) for name in CALLBACKS if overrides(kind, name)}
-    # Some files keep a number under the name `leverage`, which a bot on a spot market never calls.
-    return [name for name in own if callable(own[name]) and _result_of(own[name]) not in CALLBACKS[name].idle_results]
 
 
 def _is_switched_on(strategy: IStrategy, callback: str) -> bool:

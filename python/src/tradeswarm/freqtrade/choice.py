@@ -20,4 +20,9 @@ def freqtrade_strategy_in(module: ModuleType, path: Path, source: Path) -> type[
         raise TypeError(f"expected one class that derives from IStrategy, or one named {path.stem}, found {names}")
     from .table import table_of
 
-    return table_of(chosen[0], source, sorted(each.__name__ for each in leaves if each is not chosen[0]))
+    table = table_of(chosen[0], source, sorted(each.__name__ for each in leaves if each is not chosen[0]))
+    if table._is_table:
+        return table
+    from .bot import bot_of
+
+    return bot_of(table)

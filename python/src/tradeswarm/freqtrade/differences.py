@@ -4,29 +4,21 @@ import math
 from collections.abc import Iterator
 from typing import Any
 
-from .callbacks import names_in, overrides, switched_off_callbacks
-from .exits import (
-    ROI_OFF,
-    exits_of,
-    loss_of,
-    offset_of,
-    percent,
-    positive_trail_of,
-    roi_steps,
-    size_of,
-    trails_from_entry,
-)
+from .callbacks import names_in, order_type_of, overrides, switched_off_callbacks, working_callbacks
+from .exits import ROI_OFF, exits_of, loss_of, percent, roi_steps, rules_beyond_tables, slots_in_effect
 from .fates import CALLBACKS
 from .interface import IStrategy
+from .needs import leverage_of
 from .settings import slots_of
 
 Difference = dict[str, Any]
-_ORDERS = {"entries": ("entry", "buy"), "exits": ("exit", "sell"), "stops": ("stoploss",)}
-"""Each kind with its keys in `order_types`, the present spelling first."""
+_ORDERS = {"entries": "entry", "exits": "exit", "stops": "stoploss"}
+"""Each kind with its key in `order_types`."""
 
 
-def differences_of(strategy: IStrategy) -> list[Difference]:
-    return [*_of_orders(strategy), *_of_exits(strategy), *_of_entries(strategy), *_of_the_rest(strategy)]
+def differences_of(strategy: IStrategy, *, is_table: bool) -> list[Difference]:
+    of_kind = _of_tables(strategy) if is_table else _of_callbacks(strategy)
+    return [*_of_orders(strategy), *_of_exits(strategy), *of_kind, *_of_entries(strategy), *_of_the_rest(strategy)]
 
 
 def note(setting: str, text: str, **more: object) -> Difference:
@@ -46,8 +38,8 @@ def _of_orders(strategy: IStrategy) -> Iterator[Difference]:
     has_stop = loss_of(strategy) < 1
     limits = [
         kind
-        for kind, keys in _ORDERS.items()
-        if next((types[key] for key in keys if key in types), "limit") != "market" and (has_stop or kind != "stops")
+        for kind, key in _ORDERS.items()
+        if order_type_of(strategy, key) != "market" and (has_stop or kind != "stops")
     ]
     if limits:
         cause = "" if types is not IStrategy.order_types else " by default"
@@ -64,33 +56,62 @@ def _of_orders(strategy: IStrategy) -> Iterator[Difference]:
 
 def _of_exits(strategy: IStrategy) -> Iterator[Difference]:
     if getattr(strategy, "stoploss", None) is None:
-        text = "the file has none, so no position has a stop. Give that of your config.json as --set stoploss=-0.1"
-        yield _change("stoploss", text, unlessSet="stoploss")
+        text = "the file has none, so no position has a stop. Add --config config.json, or --set stoploss=-0.1"
+        yield _change("stoploss", text)
     elif loss_of(strategy) >= 1 and strategy.can_short:
         text = f"a stop at {percent(loss_of(strategy))} is left out, though a short position can reach it"
-        yield _change("stoploss", text, unlessSet="stoploss")
-    trails_early = trails_from_entry(strategy) or (
-        strategy.trailing_stop and not strategy.trailing_only_offset_is_reached
-    )
-    if positive_trail_of(strategy) is not None and trails_early:
-        offset = percent(offset_of(strategy))
-        text = f"the stop stays until the gain is above {offset}, where Freqtrade's trails from the entry on"
-        yield _change("trailing_stop", text)
-    elif strategy.trailing_stop or "trail" in (exits_of(strategy) or {}):
-        text = "a backtest moves the stop after each candle. Freqtrade's may move and fill it within one"
-        yield note("trailing_stop", text)
+        yield _change("stoploss", text)
     yield from _of_roi(strategy)
-    if strategy.use_exit_signal and strategy.exit_profit_only and strategy.exit_profit_offset:
-        text = f"an exit signal counts at any gain, and in Freqtrade only above {percent(strategy.exit_profit_offset)}"
-        yield _change("exit_profit_offset", text)
+
+
+def _of_tables(strategy: IStrategy) -> Iterator[Difference]:
+    """A file runs with handlers if it has one of these rules itself, so they come from its settings."""
+    beyond = rules_beyond_tables(strategy)
+    texts = {
+        "trailing_stop": "the stop stays until the offset is reached, where Freqtrade's trails from the entry on",
+        "exit_profit_offset": "an exit signal counts at any gain, and in Freqtrade only above this one",
+        "ignore_roi_if_entry_signal": "minimal_roi closes a position even while the entry signal holds",
+    }
+    for name in beyond:
+        yield _change(name, f"{texts[name]}. Put these settings into the strategy's file, and they apply")
+    if strategy.protections:
+        yield _change("protections", "they lock no pair. Put the parameters that turn them on into the strategy's file")
+    if "trailing_stop" not in beyond and (strategy.trailing_stop or "trail" in (exits_of(strategy) or {})):
+        yield note(
+            "trailing_stop", "a backtest moves the stop after each candle. Freqtrade's may move and fill it within one"
+        )
+    if overrides(type(strategy), "plot_config"):
+        yield note("plot_config", "it chooses the columns that are plotted, but not their colours or panels")
+    if strategy.stake_amount == "unlimited":
+        yield note(
+            "stake_amount", "a share of the equity counts open profit, which Freqtrade's unlimited stake does not"
+        )
+
+
+def _of_callbacks(strategy: IStrategy) -> Iterator[Difference]:
+    kind = type(strategy)
+    callbacks = working_callbacks(kind)
+    if callbacks or strategy.trailing_stop:
+        text = "callbacks and trailing stops act at each close. Freqtrade's live bot runs them every few seconds"
+        yield note("process_throttle_secs", text)
+    if "confirm_trade_exit" in callbacks and loss_of(strategy) < 1:
+        yield _change("confirm_trade_exit", "it is not asked about a stop, which Freqtrade lets it refuse")
+    if strategy.protections and strategy.config.get("enable_protections", True):
+        yield note(
+            "protections", "they apply in every mode, and in Freqtrade's backtest only with --enable-protections"
+        )
+    if strategy.config["trading_mode"] == "futures" and (leverage := leverage_of(strategy)) > 1:
+        yield note("margin_mode", "all positions share the account's margin, so none is liquidated by itself")
+        if (allowed := strategy.config["max_leverage"]) < leverage:
+            yield note("leverage", f"the callback gets at most {allowed:g}, which is the run's --leverage")
+    if overrides(kind, "plot_config"):
+        yield note("plot_config", "the columns of a file with callbacks are not plotted")
 
 
 def _of_roi(strategy: IStrategy) -> Iterator[Difference]:
     steps = roi_steps(strategy)
     if steps and steps[0][1] >= ROI_OFF:
         yield note("minimal_roi", f"a gain of {percent(steps[0][1])} is taken to mean no take-profit")
-    if steps and strategy.ignore_roi_if_entry_signal:
-        yield _change("ignore_roi_if_entry_signal", "minimal_roi closes a position even while the entry signal holds")
     if steps and steps[0][0] == 0 and steps[0][1] < 0:
         yield _change("minimal_roi", "a loss at 0 minutes is taken only from the first close on")
     elif minutes := math.gcd(*(age for age, _ in steps)):
@@ -99,15 +120,9 @@ def _of_roi(strategy: IStrategy) -> Iterator[Difference]:
 
 
 def _of_entries(strategy: IStrategy) -> Iterator[Difference]:
-    if strategy.protections:
-        methods = dict.fromkeys(str(each.get("method")) for each in strategy.protections)
-        yield _change("protections", f"no pair is locked by {_listed(list(methods))}")
-    if (slots := slots_of(strategy)) is not None:
-        text = f"the file does not limit the number of positions here. Add --limit positionsMax={slots}"
-        yield _change("max_open_trades", text, unlessPositionsMax=slots)
-    if share := size_of(strategy).get("equity"):
-        text = f"no config.json is read, so an entry takes {share} of the equity, or --set stake_amount=1000"
-        yield note("stake_amount", text, unlessSet="stake_amount")
+    if slots_of(strategy) is None and (slots := slots_in_effect(strategy)):
+        text = f"none is set, so the unlimited stake is divided among {slots} positions. Add --config config.json"
+        yield note("max_open_trades", text)
 
 
 def _of_the_rest(strategy: IStrategy) -> Iterator[Difference]:
@@ -118,13 +133,13 @@ def _of_the_rest(strategy: IStrategy) -> Iterator[Difference]:
     if "send_msg" in mentioned:
         yield note("self.dp.send_msg", "it sends nothing")
     if "config" in mentioned and "get" in mentioned:
-        yield note("self.config", "it has only the file's own settings, so get returns its default for any other key")
+        yield note(
+            "self.config", "it has only the settings that are applied, so get returns its default for any other key"
+        )
     for name in switched_off_callbacks(strategy):
-        yield note(name, f"it is not called, as in Freqtrade unless a config.json turns on {CALLBACKS[name].switch}")
+        yield note(name, f"it is not called, as in Freqtrade, since {CALLBACKS[name].switch} is off")
     if not strategy.process_only_new_candles:
         yield note("process_only_new_candles", "it is off, but signals are computed only once for each candle")
-    if overrides(kind, "plot_config"):
-        yield note("plot_config", "it chooses the columns that are plotted, but not their colours or panels")
     if overrides(kind, "plot_annotations"):
         yield note("plot_annotations", "they are not drawn")
 

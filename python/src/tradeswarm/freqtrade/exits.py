@@ -5,22 +5,44 @@ from itertools import dropwhile
 from typing import Any
 
 from ..strategy.values import Exits
-from .callbacks import trails_by_callback
+from .callbacks import reads_account, trails_by_callback
 from .interface import IStrategy
 from .settings import number_in, slots_of
+from .wallets import tradable_share
 
-USUAL_SLOTS = 3
-"""With `_TRADABLE_SHARE` and an unlimited stake, this is what a new configuration of Freqtrade's has."""
-_TRADABLE_SHARE = 0.99
+_USUAL_SLOTS = 3
+"""With an unlimited stake, this is what a new configuration of Freqtrade's has."""
 _ROI_STEPS_MAX = 1_000
 ROI_OFF = 10
 """Files switch the ROI off with a ratio from this one on. An exchange would refuse an order that far from its price."""
 
 
+def slots_in_effect(strategy: IStrategy) -> int | None:
+    """How many positions it may have. An unlimited stake needs a number to be divided by."""
+    return slots_of(strategy) or (_USUAL_SLOTS if strategy.stake_amount == "unlimited" else None)
+
+
 def size_of(strategy: IStrategy) -> dict[str, Any]:
     if strategy.stake_amount == "unlimited":
-        return {"equity": percent(round(_TRADABLE_SHARE / (slots_of(strategy) or USUAL_SLOTS), 6))}
+        return {"equity": percent(round(tradable_share(strategy.config) / (slots_in_effect(strategy) or 1), 6))}
     return {"value": number_in("stake_amount", strategy.stake_amount, 'an amount above 0, or "unlimited"', low=0)}
+
+
+def needs_handlers(strategy: IStrategy) -> bool:
+    """Whether the file does what no table can: it reads the account, or has rules that the engine's exits lack."""
+    return reads_account(type(strategy)) or bool(strategy.protections) or bool(rules_beyond_tables(strategy))
+
+
+def rules_beyond_tables(strategy: IStrategy) -> list[str]:
+    trails_early = trails_from_entry(strategy) or (
+        strategy.trailing_stop and not strategy.trailing_only_offset_is_reached
+    )
+    is_used = {
+        "trailing_stop": positive_trail_of(strategy) is not None and trails_early,
+        "exit_profit_offset": strategy.use_exit_signal and strategy.exit_profit_only and strategy.exit_profit_offset,
+        "ignore_roi_if_entry_signal": roi_steps(strategy) and strategy.ignore_roi_if_entry_signal,
+    }
+    return [name for name, used in is_used.items() if used]
 
 
 def exits_of(strategy: IStrategy) -> Exits | None:

@@ -9,19 +9,19 @@ HONOURED = (
     *("use_exit_signal", "exit_profit_only", "market_direction"),
     # An entry is sent at its candle's close or never, so no signal can expire.
     "ignore_buying_expired_candle_after",
-    # These only switch or bound a callback, and `informative_pairs` only chooses what `self.dp` would offer.
     *("use_custom_stoploss", "use_custom_roi", "position_adjustment_enable", "max_entry_position_adjustment"),
-    "informative_pairs",
+    *("informative_pairs", "dp", "wallets", "max_open_trades", "protections"),
+    *("lock_pair", "unlock_pair", "unlock_reason", "is_pair_locked"),
 )
 
 NAMED_IF_DIFFERENT = (
     *("stoploss", "minimal_roi", "trailing_stop", "trailing_stop_positive", "trailing_stop_positive_offset"),
-    *("trailing_only_offset_is_reached", "exit_profit_offset", "ignore_roi_if_entry_signal", "max_open_trades"),
-    *("order_types", "order_time_in_force", "unfilledtimeout", "protections", "process_only_new_candles"),
+    *("trailing_only_offset_is_reached", "exit_profit_offset", "ignore_roi_if_entry_signal"),
+    *("order_types", "order_time_in_force", "unfilledtimeout", "process_only_new_candles"),
     *("plot_config", "plot_annotations", "config"),
 )
 
-REFUSED_WHEN_USED = ("dp", "wallets", "freqai", "freqai_info")
+REFUSED_WHEN_USED = ("freqai", "freqai_info")
 
 OLD_SPELLINGS = {
     "use_sell_signal": "use_exit_signal",
@@ -72,7 +72,16 @@ CALLBACKS = {
     "check_sell_timeout": _NEVER,
     "leverage": Callback((1, Argument("proposed_leverage"))),
 }
-"""A file is refused if it has one of these, unless that is switched off or idle."""
+"""A file with one of these needs handlers, unless that is idle."""
+
+LIMIT_CALLBACKS = {
+    **dict.fromkeys(
+        ("custom_entry_price", "adjust_entry_price", "check_entry_timeout", "check_buy_timeout"), ("entry",)
+    ),
+    **dict.fromkeys(("custom_exit_price", "adjust_exit_price", "check_exit_timeout", "check_sell_timeout"), ("exit",)),
+    "adjust_order_price": ("entry", "exit"),
+}
+"""With the orders that each is about. A file is refused if those are limit orders."""
 
 FREQAI_METHODS = (
     *("populate_any_indicators", "feature_engineering_expand_all", "feature_engineering_expand_basic"),
@@ -81,7 +90,7 @@ FREQAI_METHODS = (
 """Only `self.freqai` calls these, which is refused."""
 
 BOT_METHODS = (
-    *("lock_pair", "unlock_pair", "unlock_reason", "is_pair_locked", "load_freqAI_model", "gather_informative_pairs"),
+    *("load_freqAI_model", "gather_informative_pairs"),
     *("analyze", "analyze_pair", "analyze_ticker", "get_latest_candle", "get_entry_signal", "get_exit_signal"),
     *("ignore_expired_candle", "should_exit", "min_roi_reached", "min_roi_reached_entry", "advise_all_indicators"),
     *("advise_indicators", "advise_entry", "advise_exit", "ft_advise_signals", "ft_bot_start", "ft_bot_cleanup"),

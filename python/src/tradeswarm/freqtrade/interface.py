@@ -1,42 +1,22 @@
 """The class that a Freqtrade file derives from, with Freqtrade's defaults, and what the file finds on `self`."""
 
 import math
-from enum import StrEnum
+from datetime import UTC, datetime
 from typing import Any, NoReturn
 
 from .fates import BOT_METHODS
-from .refusals import NEEDS_HANDLERS, NO_FREQAI, OTHER_CANDLES, absent, refuse
-
-
-def _words(name: str, words: str) -> Any:
-    return StrEnum(name, words.upper())
-
-
-RunMode = _words("RunMode", "live dry_run backtest hyperopt util_exchange util_no_exchange plot webserver other")
-TradingMode = _words("TradingMode", "spot margin futures")
-CandleType = _words("CandleType", "spot futures mark index funding_rate")
-MarketDirection = _words("MarketDirection", "long short even none")
-
-
-class DataProvider:
-    """`self.dp`. Its mode never changes, so that a file gives the same signals on a desk as in its backtest."""
-
-    runmode = RunMode.BACKTEST
-
-    def send_msg(self, message: str, *, always_send: bool = False) -> None:
-        """Freqtrade sends nothing in this mode either."""
-
-    def __getattr__(self, name: str) -> NoReturn:
-        if name.startswith("_"):
-            raise AttributeError(name)
-        refuse(f"self.dp.{name}", OTHER_CANDLES)
+from .locks import Locks
+from .provider import DataProvider
+from .refusals import NO_FREQAI, refuse
+from .timeframes import timeframe_to_next_date
+from .words import MarketDirection
 
 
 class Config(dict[str, Any]):
-    """`self.config`, with the keys whose values are known without a config.json."""
+    """`self.config`. It has no keys or tokens, nor any other setting that is not applied."""
 
     def __missing__(self, key: str) -> NoReturn:
-        raise KeyError(f"{key}: no config.json is read, so self.config has only {', '.join(self)}")
+        raise KeyError(f"{key}: self.config has only {', '.join(self)}")
 
 
 class IStrategy:
@@ -75,8 +55,11 @@ class IStrategy:
     protections: list[dict[str, Any]] = []  # noqa: RUF012
     plot_config: dict[str, Any] = {}  # noqa: RUF012
     market_direction = MarketDirection.NONE
-    dp = DataProvider()
-    wallets = absent("self.wallets", NEEDS_HANDLERS)
+    dp = DataProvider({"exchange": {"pair_whitelist": []}})
+    wallets: Any = None
+    _locks: Locks
+    _now = datetime.fromtimestamp(0, UTC)
+    """The last close."""
 
     def __init__(self, config: dict[str, Any]) -> None:
         self.config = config
@@ -98,6 +81,51 @@ class IStrategy:
     def informative_pairs(self) -> list[object]:
         return []
 
+    def lock_pair(self, pair: str, until: datetime, reason: str | None = None, side: str = "*") -> None:
+        self._locks.lock_pair(pair, until, reason, side=side)
+
+    def unlock_pair(self, pair: str) -> None:
+        self._locks.unlock_pair(pair, self._now)
+
+    def unlock_reason(self, reason: str) -> None:
+        self._locks.unlock_reason(reason, self._now)
+
+    def is_pair_locked(self, pair: str, *, candle_date: datetime | None = None, side: str = "*") -> bool:
+        now = timeframe_to_next_date(self.timeframe, candle_date) if candle_date else self._now
+        return self._locks.is_pair_locked(pair, now, side)
+
+    # Files call these defaults through `super()`, some with their arguments in order.
+
+    def bot_loop_start(self, *_given: object, **_facts: object) -> Any:
+        return None
+
+    order_filled = custom_roi = custom_sell = adjust_trade_position = bot_loop_start
+
+    def confirm_trade_entry(self, *_given: object, **_facts: object) -> bool:
+        return True
+
+    confirm_trade_exit = confirm_trade_entry
+
+    def custom_stoploss(self, *_given: object, **_facts: object) -> float | None:
+        return self.stoploss
+
+    def custom_exit(self, *given: object, **facts: object) -> Any:
+        return self.custom_sell(*given, **facts)
+
+    def custom_stake_amount(
+        self,
+        pair: str,
+        current_time: datetime,
+        current_rate: float,
+        proposed_stake: float,
+        *_given: object,
+        **_facts: object,
+    ) -> float:
+        return proposed_stake
+
+    def leverage(self, *_given: object, **_facts: object) -> float:
+        return 1.0
+
     def version(self) -> str | None:
         return None
 
@@ -108,5 +136,5 @@ class IStrategy:
         if name in ("freqai", "freqai_info"):
             refuse(f"self.{name}", NO_FREQAI)
         if name in BOT_METHODS:
-            refuse(f"self.{name}", NEEDS_HANDLERS)
+            refuse(f"self.{name}", "it is a part of the bot's own workings")
         return object.__getattribute__(self, name)

@@ -30,7 +30,7 @@ class Locks:
     """As in Freqtrade, the side "*" in a question finds only the locks of both sides."""
 
     def __init__(self, timeframe: str) -> None:
-        self._timeframe = timeframe
+        self.timeframe = timeframe
         # They are in the order of their ends, so a question passes over those that have ended.
         self._locks: list[PairLock] = []
 
@@ -38,7 +38,7 @@ class Locks:
         """The lock lasts to the end of the candle that holds `until`, even if that is the candle's opening."""
         if side not in (ALL, "long", "short"):
             raise TypeError(f'lock_pair: expected the side "long", "short" or "*", found {side!r}')
-        lock = PairLock(pair, timeframe_to_next_date(self._timeframe, until), reason, side)
+        lock = PairLock(pair, timeframe_to_next_date(self.timeframe, until), reason, side)
         if lock not in self._holding(until):
             insort(self._locks, lock, key=_END)
         return lock

@@ -4,11 +4,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import NoReturn
 
-OTHER_CANDLES = (
-    "a Freqtrade file gets the candles of one pair and timeframe. Make longer ones with "
-    "technical.util.resample_to_interval, or write a Strategy with handlers, which can watch other markets"
-)
-NEEDS_HANDLERS = "write a Strategy with handlers, which sees the account and its trades"
 NO_FREQAI = "FreqAI's models are not trained here"
 
 _raised: list[RefusedError] = []
@@ -28,6 +23,10 @@ def refusals_kept() -> Iterator[None]:
     """Raise a refusal again that the file has caught, since it would go on with other signals than in Freqtrade."""
     _raised.clear()
     yield
+    raise_kept_refusal()
+
+
+def raise_kept_refusal() -> None:
     if _raised:
         raise _raised[0]
 

@@ -1,10 +1,17 @@
 """Takes candles through a Freqtrade strategy's three methods, and reads their columns as Freqtrade does."""
 
+import math
+from collections.abc import Sequence
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
+from ..tables.candles import MarketRows
+from .frames import Frames, openings
+from .informative import with_informatives
 from .interface import IStrategy
+from .pairs import pair_of
 from .refusals import refusals_kept
 from .timeframes import timeframe_of, timeframe_to_seconds
 
@@ -16,39 +23,43 @@ _PRICES = ("stop_price", "profit_price")
 """In a table these set an entry's exits. To Freqtrade they are columns like any other."""
 
 
-def signals_of(strategy: IStrategy, candles: pd.DataFrame) -> dict[str, Any]:
-    frame = _populated(strategy, candles)
-    columns = {str(name): column.set_axis(candles.index) for name, column in frame.items()}
+def signals_in(strategy: IStrategy, frame: pd.DataFrame, candles: pd.DataFrame) -> dict[str, Any]:
+    """The flags and tags in the frame that `populated` has made of the candles."""
+    named = {*_FLAGS, *_TAGS, *(old for names in _OLD_NAMES.values() for old in names)}
+    columns = {str(name): frame[name].set_axis(candles.index) for name in frame.columns if name in named}
     for flag, old_names in _OLD_NAMES.items():
         if flag not in columns:
             columns |= {new: columns.pop(old) for old, new in old_names.items() if old in columns}
     tags = {name: columns.pop(name) for name in _TAGS if name in columns}
     flags = _flags(strategy, {name: columns.pop(name) for name in _FLAGS if name in columns}, candles.index)
-    others = {
-        f"{name} (column)" if name in _PRICES else name: column
-        for name, column in columns.items()
-        if name not in candles.columns and pd.api.types.is_numeric_dtype(column)
+    return {**flags, **tags}
+
+
+def numbers_in(frame: pd.DataFrame, candles: pd.DataFrame) -> dict[str, Any]:
+    """The further columns of numbers, for plots and for the check of look-ahead."""
+    return {
+        f"{name} (column)" if name in _PRICES else str(name): column.set_axis(candles.index)
+        for name, column in frame.items()
+        if name not in candles.columns and name not in (*_FLAGS, *_TAGS) and pd.api.types.is_numeric_dtype(column)
     }
-    return {**flags, **tags, **others}
 
 
-def pair_of(candles: pd.DataFrame, strategy: IStrategy) -> str:
-    """A strategy that can go short needs futures, whose names end in the currency that they settle in."""
-    symbol, base, quote = (candles.attrs.get(key) for key in ("symbol", "base", "quote"))
-    if not base or not quote or base == symbol:
-        return str(symbol)
-    return f"{base}/{quote}:{quote}" if strategy.can_short else f"{base}/{quote}"
-
-
-def _populated(strategy: IStrategy, candles: pd.DataFrame) -> pd.DataFrame:
-    metadata = {"pair": pair_of(candles, strategy)}
+def populated(
+    strategy: IStrategy, candles: pd.DataFrame, markets: Sequence[MarketRows], *, is_window: bool = False
+) -> pd.DataFrame:
+    """The other markets end with the candles. Beside a window of those, they also begin with them, as on a desk."""
+    metadata = {"pair": pair_of(candles.attrs, is_futures=strategy.config["trading_mode"] == "futures")}
     # The command line may have chosen another interval, as Freqtrade's --timeframe does.
-    if len(candles) > 1:
+    if len(candles) > 1 or not hasattr(strategy, "timeframe"):
         strategy.timeframe = strategy.config["timeframe"] = _timeframe(strategy, candles)
     frame = candles.reset_index(names="date")
     frame.attrs = {}
     dates = frame["date"] = frame["date"].dt.as_unit("ms")
+    first_ms, last_ms = dates.astype("int64").iloc[[0, -1]]
+    end_ms = int(openings(np.array([last_ms]), strategy.timeframe, 1)[0])
+    strategy.dp._frames = Frames(markets, strategy.timeframe, end_ms, first_ms if is_window else -math.inf)
     with refusals_kept():
+        frame = with_informatives(strategy, frame, metadata["pair"])
         frame = _checked(strategy, "populate_indicators", strategy.populate_indicators(frame, metadata), dates)
         for name, tag in zip(("populate_entry_trend", "populate_exit_trend"), _TAGS, strict=True):
             frame[tag] = ""
@@ -59,8 +70,8 @@ def _populated(strategy: IStrategy, candles: pd.DataFrame) -> pd.DataFrame:
 
 
 def _timeframe(strategy: IStrategy, candles: pd.DataFrame) -> str:
-    openings = candles.index[:200]
-    step = (openings[1:] - openings[:-1]).min()
+    times = candles.index[:200]
+    step = (times[1:] - times[:-1]).min() if len(times) > 1 else pd.Timedelta(minutes=1)
     own = getattr(strategy, "timeframe", None)
     is_own = own is not None and step.total_seconds() == timeframe_to_seconds(own)
     return str(own) if is_own else timeframe_of(step)
@@ -81,7 +92,7 @@ def _flags(strategy: IStrategy, columns: dict[str, Any], index: pd.Index[Any]) -
     """Only 1 is a signal. An exit signal that is not used still holds back an entry on its row."""
     never = pd.Series(False, index)
     enter_long, exit_long, enter_short, exit_short = (
-        columns[name].eq(1).fillna(False).astype(bool) if name in columns else never for name in _FLAGS
+        _is_one(columns[name]) if name in columns else never for name in _FLAGS
     )
     if not strategy.can_short:
         enter_short = exit_short = never
@@ -93,3 +104,10 @@ def _flags(strategy: IStrategy, columns: dict[str, Any], index: pd.Index[Any]) -
             "enter_short": enter_short & ~exit_short & ~enter_long,
         }
     return {name: flag for name, flag in flags.items() if strategy.can_short or name.endswith("long")}
+
+
+def _is_one(column: pd.Series[Any]) -> pd.Series[bool]:
+    """An assignment to no rows leaves a column of the type void, which has no values."""
+    if column.dtype.kind == "V":
+        return pd.Series(False, column.index)
+    return column.eq(1).fillna(False).astype(bool)

@@ -10,10 +10,12 @@ from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
 from pathlib import Path
 from types import ModuleType
-from typing import NoReturn
 
-from . import interface, parameters, timeframes
-from .refusals import NEEDS_HANDLERS, OTHER_CANDLES, absent, refuse
+from . import informative, parameters, timeframes, trade, words
+from .interface import IStrategy
+from .pair_locks import PairLocks
+from .provider import DataProvider
+from .refusals import absent
 
 _IS_OURS = re.compile(rb"^(?:from|import|# Written by) tradeswarm\b", re.MULTILINE)
 _QTPYLIB = "freqtrade.vendor.qtpylib.indicators"
@@ -25,19 +27,17 @@ class OperationalException(Exception):
     """Files raise it to stop the bot."""
 
 
-def informative(timeframe: str, asset: str = "", *_more: object, **_options: object) -> NoReturn:
-    refuse(f"@informative({', '.join(repr(each) for each in (timeframe, asset) if each)})", OTHER_CANDLES)
-
-
 _MEMBERS: dict[str, object] = {
-    **{name: getattr(interface, name) for name in ("IStrategy", "DataProvider", "RunMode", "TradingMode")},
-    **{name: getattr(interface, name) for name in ("CandleType", "MarketDirection")},
+    **{name: getattr(words, name) for name in ("RunMode", "TradingMode", "CandleType", "MarketDirection", "ExitType")},
     **{name: member for name, member in vars(parameters).items() if name.endswith("Parameter")},
     **{name: member for name, member in vars(timeframes).items() if name.startswith("timeframe_to_")},
-    **{name: absent(name, NEEDS_HANDLERS) for name in ("Trade", "Order", "PairLocks", "AnnotationType")},
-    **{name: absent(name, NEEDS_HANDLERS) for name in ("stoploss_from_open", "stoploss_from_absolute")},
-    "merge_informative_pair": absent("merge_informative_pair", OTHER_CANDLES),
-    "informative": informative,
+    **{name: getattr(trade, name) for name in ("Trade", "Order", "stoploss_from_open", "stoploss_from_absolute")},
+    **{name: getattr(informative, name) for name in ("informative", "merge_informative_pair")},
+    "IStrategy": IStrategy,
+    "DataProvider": DataProvider,
+    "LocalTrade": trade.Trade,
+    "PairLocks": PairLocks,
+    "AnnotationType": absent("AnnotationType", "annotations are not drawn"),
     "OperationalException": OperationalException,
 }
 """Each module has them all, since Freqtrade has moved them between its modules over the years."""
@@ -103,4 +103,4 @@ def _other(module: str, name: str) -> object:
         raise TypeError(f"qtpylib.{name}: {_lack_of('technical')}")
     if module == "freqtrade" or module.startswith("freqtrade.vendor"):
         return importlib.import_module(f"{module}.{name}")
-    return absent(f"{module}.{name}", "only the strategy's class, its parameters and the timeframes are here")
+    return absent(f"{module}.{name}", "only what strategies import from freqtrade.strategy is here")

@@ -7,23 +7,24 @@ import pandas as pd
 
 from ..strategy.values import Bars
 from ..tables.strategy import TableStrategy
-from .callbacks import check_methods
+from .callbacks import check_methods, obstacles_in, obstacles_under_settings, refuse_obstacles
 from .differences import differences_of, note
-from .exits import exits_of, size_of
+from .exits import exits_of, needs_handlers, size_of, slots_in_effect
 from .fates import HONOURED, NAMED_IF_DIFFERENT
 from .hyperopt_file import read_hyperopt_file
 from .interface import IStrategy
-from .settings import CONFIG_PARAMETERS, Configured, number_in
-from .signals import signals_of
+from .needs import history_of, leverage_of, other_pairs_of
+from .pairs import is_named
+from .protections import Protections
+from .settings import SETTING_PARAMETERS, Configured, number_in
+from .signals import numbers_in, populated, signals_in
 from .timeframes import interval_of
-
-_HISTORY_BARS = 1_000
-"""Beyond the warm-up. Freqtrade's live bot has about so many candles, too."""
 
 
 class FreqtradeTable(TableStrategy):
     _as_written: ClassVar[Configured]
-    _changed_as_written: ClassVar[set[str]]
+    _is_table: ClassVar[bool]
+    """False if it only makes the columns of a file with callbacks."""
     _passed_over: ClassVar[list[str]]
     _refuses_near_misses = False
     _history_setting = "startup_candle_count"
@@ -32,20 +33,29 @@ class FreqtradeTable(TableStrategy):
     def __init__(self, **parameters: object) -> None:
         self._configured = self._as_written.variant(parameters)
         strategy = self._configured.strategy
+        refuse_obstacles(type(strategy), obstacles_under_settings(strategy))
+        if strategy.protections:
+            Protections(strategy.protections, getattr(strategy, "timeframe", "1m"))
         self.size = size_of(strategy)
         self.exits = exits_of(strategy)
         self.exits_only_in_profit = bool(strategy.exit_profit_only)
-        # What the user is told and has accepted is worked out from the file as it is written.
-        for setting in _changed_trades(self._configured) - self._changed_as_written - parameters.keys():
-            raise TypeError(f"{setting} would differ from Freqtrade only with these parameters: put them into the file")
+        self._knows_markets = False
 
     def signals(self, candles: pd.DataFrame) -> dict[str, Any]:
-        configured = self._configured
-        quote = candles.attrs["quote"]
-        if quote and quote != configured.strategy.stake_currency:
-            configured = self._configured = configured.variant(configured.given, quote)
-        configured.apply_values()
-        return signals_of(configured.strategy, candles)
+        markets, is_window = self._surroundings
+        if not self._knows_markets:
+            self._knows_markets = True
+            self._configured = self._configured.variant(self._configured.given, [each.attrs for each in markets])
+        self._configured.activate()
+        strategy = self._configured.strategy
+        if not any(is_named(candles.attrs, pair) for pair in strategy.dp.current_whitelist()):
+            # The run has this pair only because the file reads it.
+            return {"enter_long": False}
+        frame = populated(strategy, candles, markets, is_window=is_window)
+        signals = signals_in(strategy, frame, candles)
+        is_old = "enter_long" not in frame
+        others = numbers_in(frame, candles)
+        return {**signals, **{name: each for name, each in others.items() if not (is_old and name in ("buy", "sell"))}}
 
     def _is_plotted(self, column: str) -> bool:
         plots = self._configured.strategy.plot_config or {}
@@ -54,28 +64,42 @@ class FreqtradeTable(TableStrategy):
 
     @classmethod
     def _parameter_names(cls) -> list[str]:
-        return [*cls._as_written.parameters, *CONFIG_PARAMETERS]
+        return [*cls._as_written.parameters, *SETTING_PARAMETERS, "config"]
 
-    @classmethod
-    def _declared(cls) -> dict[str, Any]:
-        cls._as_written.apply_values()
-        differences = differences_of(cls._as_written.strategy)
-        if (hyperopt := cls._as_written.hyperopt) is not None:
-            differences.append(note(hyperopt.name, "its values take the place of the file's, as in Freqtrade"))
-        if cls._passed_over:
-            text = f"it runs because it is named like the file, and {', '.join(cls._passed_over)} does not"
-            differences.append(note(cls.__name__, text))
+    def _other_symbols(self) -> list[str]:
+        return other_pairs_of(self._configured.strategy)
+
+    def _declared(self) -> dict[str, Any]:
+        configured = self._configured
+        configured.activate()
+        strategy = configured.strategy
+        differences = differences_of(strategy, is_table=self._is_table)
+        if configured.hyperopt is not None:
+            differences.append(
+                note(configured.hyperopt.name, "its values take the place of the file's, as in Freqtrade")
+            )
+        if self._passed_over:
+            text = f"it runs because it is named like the file, and {', '.join(self._passed_over)} does not"
+            differences.append(note(type(self).__name__, text))
         parameters = [
-            # Protections are not applied, and hyperopt leaves their space out by default.
+            # Hyperopt leaves the space of protections out by default.
             {"name": name, "values": each.searched(), "isSearched": bool(each.optimize) and space != "protection"}
-            for name, each in cls._as_written.parameters.items()
+            for name, each in configured.parameters.items()
             for space in [each.space_under(name)]
         ]
-        return {"freqtrade": {"interval": cls.bars.interval, "parameters": parameters, "differences": differences}}
+        needs = {
+            "slots": slots_in_effect(strategy),
+            "otherPairs": other_pairs_of(strategy),
+            "leverage": leverage_of(strategy),
+        }
+        facts = {"interval": self.bars.interval, "canShort": bool(strategy.can_short), **needs}
+        return {"freqtrade": {**facts, "parameters": parameters, "differences": differences}}
 
 
 def table_of(kind: type[IStrategy], source: Path, passed_over: list[str]) -> type[FreqtradeTable]:
     """Takes the class, the file that was read, and the names of its other strategies."""
+    if obstacles := obstacles_in(kind):
+        refuse_obstacles(kind, [*obstacles, *obstacles_under_settings(object.__new__(kind))])
     check_methods(kind)
     as_written = Configured(kind, read_hyperopt_file(source, kind.__name__), {})
     strategy = as_written.strategy
@@ -85,19 +109,14 @@ def table_of(kind: type[IStrategy], source: Path, passed_over: list[str]) -> typ
         "__module__": kind.__module__,
         "_code": _code_of(kind),
         "_as_written": as_written,
-        "bars": Bars(interval, warm_up or None, _HISTORY_BARS + warm_up),
+        "_is_table": not needs_handlers(strategy),
+        "bars": Bars(interval, warm_up or None, history_of(strategy, warm_up)),
         "_passed_over": passed_over,
-        "_changed_as_written": _changed_trades(as_written),
         "desk": getattr(kind, "desk", None),
         "size": size_of(strategy),
         "exits": exits_of(strategy),
     }
     return type(kind.__name__, (FreqtradeTable,), members)
-
-
-def _changed_trades(configured: Configured) -> set[str]:
-    configured.apply_values()
-    return {each["setting"] for each in differences_of(configured.strategy) if each["changesTrades"]}
 
 
 def _code_of(kind: type[IStrategy]) -> type:

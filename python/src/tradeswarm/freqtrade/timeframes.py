@@ -22,6 +22,10 @@ def timeframe_to_msecs(timeframe: str) -> int:
     return timeframe_to_seconds(timeframe) * 1_000
 
 
+def is_multiple(timeframe: str, shorter: str) -> bool:
+    return timeframe_to_seconds(timeframe) % timeframe_to_seconds(shorter) == 0
+
+
 def timeframe_to_prev_date(timeframe: str, date: datetime | None = None) -> datetime:
     """The opening of the candle that holds the date."""
     return _opening(timeframe, date, 0)

@@ -74,8 +74,7 @@ def check_parameters(kind: type[Strategy], parameters: Mapping[str, object]) -> 
     if hasattr(kind, "_parameter_names"):
         names = kind._parameter_names()
         for name in sorted(parameters.keys() - set(names)):
-            hint = "; give --limit positionsMax" if name == "max_open_trades" else _hint(name, names)
-            raise TypeError(f"{kind.__name__} has no parameter {name}{hint}")
+            raise TypeError(f"{kind.__name__} has no parameter {name}{_hint(name, names)}")
     known = _parameters_of(kind.__init__)
     takes_any = any(each.kind is each.VAR_KEYWORD for each in known.values())
     for name, value in parameters.items():

@@ -48,13 +48,23 @@ def serve(path: str) -> bool:
             declared = {**declared, "advisers": advisers}
         elif load.get("offersStretches") and set(BETWEEN_BARS).isdisjoint(handlers_of(kind)):
             declared = {**declared, "takesStretches": True}
+        columns = None
+        if hasattr(kind, "_columns_table"):
+            from ..tables.serve import TableServer
+
+            columns = TableServer(kind._columns_table)
+            declared = {**declared, "hasColumns": True, "isFreqtrade": True}
         pipe.send({"version": _VERSION, "bars": settings_of(kind), "handlers": handlers, **declared, **desk})
         made: list[Strategy] = []
         while request := pipe.receive():
             if request["kind"] == "close":
                 return True
-            if request["kind"] == "make":
+            if columns is not None and columns.takes(request):
+                pipe.send(columns.answer(request))
+            elif request["kind"] == "make":
                 made.append(_make(kind, Link(pipe, request), request["parameters"]))
+                if columns is not None:
+                    columns.bot = made[-1]
                 pipe.send({"instance": len(made) - 1, "indicators": made[-1]._engine_link.indicators._declared})
             elif request["kind"] == "turns":
                 pipe.send(_play(made, request, pipe))

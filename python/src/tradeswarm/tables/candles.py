@@ -110,6 +110,8 @@ class Candles:
 
     def __init__(self, markets: Sequence[MarketRows], *, is_wide: bool, time_zone: str | None = None) -> None:
         self.markets = markets
+        self.run_markets: Sequence[MarketRows] = markets
+        """These, and the others that a Freqtrade file may read."""
         self.is_wide = is_wide
         self.symbols = [market.attrs["symbol"] for market in markets]
         self.row_ms: Numbers = markets[0].row_ms

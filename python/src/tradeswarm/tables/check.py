@@ -274,6 +274,7 @@ def _depends_on(name: str, table: Table, candles: Candles) -> bool:
                 np.nan if is_blank else random.normal(size=len(market.row_ms))
             )
         changed = Candles(markets, is_wide=candles.is_wide, time_zone=candles.time_zone)
+        changed.run_markets = candles.run_markets
         try:
             if decisions_of(table, changed, changed.whole).first_difference(whole, 0, _LEAK_TOLERANCE):
                 return True

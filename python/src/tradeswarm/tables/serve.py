@@ -26,12 +26,15 @@ _PLOT_NAME_CHARS_MAX = 100
 _CHANGES_IN_REPLY_MAX = 8_000
 """More would fill the pipe, and Python could not go on with the next variant."""
 _UNREAD_FILES_MAX = 100
+_OF_HANDLERS = ("make", "event", "turns", "series")
 
 
 class TableServer:
     def __init__(self, kind: type[TableStrategy]) -> None:
         check_class(kind)
         self._kind = kind
+        self.bot: Any = None
+        """The strategy with handlers whose columns the table makes, if there is one."""
         self._last_table: tuple[str, Table] | None = None
         """With its parameters as JSON."""
         self._markets: dict[str, MarketRows] = {}
@@ -49,7 +52,13 @@ class TableServer:
     def declarations(self) -> dict[str, object]:
         kind = self._kind
         handlers = ["onBars" if has_weights(kind) else "onBar"]
-        return {"bars": settings_of(kind), "handlers": handlers, "table": {"declared": kind._declared()}}
+        origin = {"isFreqtrade": True} if hasattr(kind, "_as_written") else {}
+        return {"bars": settings_of(kind), "handlers": handlers, "table": {}, **origin}
+
+    def takes(self, request: Any) -> bool:
+        """For a process that also has handlers. Only a request to make those names the markets."""
+        kind = request["kind"]
+        return kind not in _OF_HANDLERS or (kind == "make" and "markets" not in request)
 
     def answer(self, request: Any) -> dict[str, object]:
         if request["kind"] == "ping":
@@ -68,6 +77,9 @@ class TableServer:
     def _answer_backtest(self, request: Any) -> dict[str, object]:
         if request["kind"] == "candles":
             return self._take_candles(request)
+        if request["kind"] == "columns":
+            self.bot._take_all_candles(self._markets)
+            return {}
         table = self._table(request["parameters"])
         match request["kind"]:
             case "make":
@@ -101,6 +113,7 @@ class TableServer:
         key = tuple(symbols)
         if key not in self._candles:
             self._candles[key] = self._joined([self._markets[each] for each in symbols])
+        self._candles[key].run_markets = list(self._markets.values())
         return self._candles[key]
 
     def _joined(self, markets: list[MarketRows]) -> Candles:
@@ -170,7 +183,10 @@ class TableServer:
         if not request["isWhole"]:
             return {}
 
-        candles = self._joined([self._windows[symbol] for symbol in self._window_symbols])
+        markets = [self._windows[symbol] for symbol in self._window_symbols]
+        # A table of signals has its own market first.
+        candles = self._joined(markets if has_weights(self._kind) else markets[:1])
+        candles.run_markets = markets
         self._window_symbols = {}
         key = (json.dumps(request["parameters"]), *candles.symbols)
         if key not in self._desk_tables:

@@ -1,6 +1,6 @@
 """The class that a strategy as a table derives from. It imports no pandas, so that every strategy can import it."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from ..strategy.base import Strategy
@@ -9,6 +9,7 @@ from ..strategy.values import Exits
 if TYPE_CHECKING:
     import pandas as pd
 
+    from .candles import MarketRows
     from .shared import SharedColumns
 
 
@@ -40,6 +41,8 @@ class TableStrategy(Strategy):
     """The zone of its candles' index, if that is not the market's."""
     _shared_columns: tuple[SharedColumns, pd.DataFrame]
     """During a call: what is kept, and the frame that the call has got."""
+    _surroundings: tuple[Sequence[MarketRows], bool]
+    """During a call: all markets of the run, and whether its frame lacks its market's first rows."""
 
     def shared(self, function: Callable[..., Any], *given: object, **options: object) -> Any:
         """Call a function once for all variants of a sweep, as in `self.shared(talib.SMA, "close", 20)`.
@@ -51,8 +54,11 @@ class TableStrategy(Strategy):
         kept, frame = self._shared_columns
         return kept.call(function, given, options, frame)
 
-    @classmethod
-    def _declared(cls) -> dict[str, Any]:
+    def _other_symbols(self) -> list[str]:
+        """The other markets that it reads, which a desk must send along."""
+        return []
+
+    def _declared(self) -> dict[str, Any]:
         """What the engine must know of a file that was written for another program."""
         return {}
 

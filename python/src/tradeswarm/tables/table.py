@@ -56,11 +56,15 @@ class Table:
             check_json(value, name)
         if not isinstance(strategy.size, Mapping):
             raise TypeError(f'size: expected a dict such as {{"equity": "25%"}}, found {strategy.size!r}')
+        declared = strategy._declared()
         words = self._words | {each for each in self.parameters.values() if isinstance(each, str)}
-        return {"terms": fields(**{**terms, "exits": strategy.exits or None}), "words": sorted(words)}
+        described = {"terms": fields(**{**terms, "exits": strategy.exits or None}), "words": sorted(words)}
+        return (
+            described | fields(reads=strategy._other_symbols() or None) | ({"declared": declared} if declared else {})
+        )
 
     def signals(self, candles: Candles, cut: Cut) -> Signals:
-        returned = self._call("signals", cut)
+        returned = self._call("signals", candles, cut)
         signals = Signals(returned, cut, candles.markets[0], refuses_near_misses=self.strategy._refuses_near_misses)
         if cut is candles.whole:
             self.last_whole = (candles, signals)
@@ -74,12 +78,12 @@ class Table:
         return self._whole_flags[candles]
 
     def weights(self, candles: Candles, cut: Cut) -> Weights:
-        weights = weights_of(self._call("weights", cut), cut, candles.symbols)
+        weights = weights_of(self._call("weights", candles, cut), cut, candles.symbols)
         if cut is candles.whole:
             self.last_whole = (candles, weights.rows)
         return weights
 
-    def _call(self, method: str, cut: Cut) -> object:
+    def _call(self, method: str, candles: Candles, cut: Cut) -> object:
         if self._is_used and not self._is_kept:
             self.strategy = self.new_instance()
         self._is_used = True
@@ -87,6 +91,7 @@ class Table:
         terms = _terms_of(strategy)
         frame = cut.own_frame()
         vars(strategy)["_shared_columns"] = (cut.shared, frame)
+        vars(strategy)["_surroundings"] = (candles.run_markets, cut.first_row > 0)
         try:
             returned = getattr(strategy, method)(frame)
         except KeyError as error:
@@ -100,7 +105,7 @@ class Table:
                 ) from None
             raise
         finally:
-            del vars(strategy)["_shared_columns"]
+            del vars(strategy)["_shared_columns"], vars(strategy)["_surroundings"]
         for name, value in _terms_of(strategy).items():
             if value != terms[name]:
                 raise TypeError(f"{method} has set self.{name}, which counts only in the class or in __init__")

@@ -77,6 +77,8 @@ class RemoteLife {
   /** The markets of the fills of exits that still wait for their turn. */
   readonly #untoldExits: Market[] = [];
   #handlerBeganNs = 0;
+  /** Whether its handlers compute columns at each close, which may take as long as a table does. */
+  #hasColumns = false;
   #onReply: ((reply: unknown) => void) | undefined;
 
   constructor(member: HostedAgent, parts: RemoteParts) {
@@ -104,6 +106,7 @@ class RemoteLife {
       const loaded = reply as Loaded;
       const { setup, venues } = this.#parts;
       this.#backlog.onLoaded(loaded);
+      this.#hasColumns = loaded.hasColumns === true;
       const { whole, ofCopy } = chooseMarkets(loaded.bars, setup, { venues });
       this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (answer) => {
         const made = answer as Made;
@@ -224,7 +227,7 @@ class RemoteLife {
 
   #ask(request: RemoteRequest, onReply: (reply: unknown) => void): void {
     const { remote, timeoutNs } = this.#parts;
-    const usualMs = request.kind === "window" ? TABLE_MS_MAX : TIMEOUT_MS;
+    const usualMs = request.kind === "window" || this.#hasColumns ? TABLE_MS_MAX : TIMEOUT_MS;
     const timeoutMs = timeoutNs === undefined ? usualMs : timeoutNs / NS_PER_MILLISECOND;
     const question: RemoteQuestion = { agent: this.#member.name, timeoutMs, request };
     // In simulated time a handler takes none, so that a seed always gives the same run.

@@ -17,7 +17,7 @@ import type { SeriesName } from "./remote-series.ts";
 const VERSION = 1;
 
 /** Only a backtest sends any but `window`. */
-type TableRequest = "window" | "candles" | "signals" | "weights" | "check" | "why";
+type TableRequest = "window" | "candles" | "signals" | "weights" | "check" | "columns" | "why";
 
 export interface RemoteRequest {
   /** Only a backtest sends `turns`. `next` is never sent: it stands for a turn that the other side has had. See turn-queue.ts. */
@@ -52,8 +52,11 @@ export interface Loaded {
   readonly desk?: unknown;
   /** Set if `load` has offered stretches, and the other side knows them. */
   readonly takesStretches?: boolean;
-  /** Set if it is a table. `declared` is what a file that was written for another program says beyond that. */
-  readonly table?: { readonly declared: unknown };
+  /** Set if it is a table. */
+  readonly table?: object;
+  /** Set if its handlers read columns that are computed as a table's are. Freqtrade's files with callbacks do. */
+  readonly hasColumns?: boolean;
+  readonly isFreqtrade?: boolean;
 }
 
 /** The reply to `make`. */
@@ -108,6 +111,8 @@ export interface Remote {
   readonly loaded: () => Loaded;
   /** Undefined unless the strategy is a table. @throws {UserError} */
   readonly tables: () => TableSource | undefined;
+  /** The same as `tables`, and also for a strategy that has columns beside its handlers. @throws {UserError} */
+  readonly columns: () => TableSource | undefined;
   /** Ends the process of the factory's agents. */
   readonly close: () => void;
 }

@@ -53,9 +53,11 @@ export class TableProxy {
    * @param ownColumns as a desk has listed them. A backtest is asked at the start, since it answers at once.
    * @throws {UserError} if its size or exits are wrong
    */
-  constructor({ market, parameters }: OwnSetup<unknown>, made: MadeTable, ownColumns?: readonly string[]) {
+  constructor(setup: OwnSetup<unknown>, made: MadeTable, ownColumns?: readonly string[]) {
+    const { market, parameters } = setup;
     checkTerms(made.terms, market);
     this.#made = made;
+    for (const symbol of made.reads ?? []) followIfPresent(setup, symbol);
     this.#ownColumns = ownColumns;
     this.#market = market;
     this.#parameters = parameters;
@@ -100,7 +102,7 @@ export class TableProxy {
     if (namesFunding(words)) universe.readsFunding = "fundingPaid";
     let ownColumns = this.#ownColumns ?? [];
     if (this.#ownColumns === undefined) port.listColumns(words, (names) => void (ownColumns = names));
-    const markets = hasWeights ? universe.markets : [this.#market];
+    const markets = hasWeights ? universe.markets : [this.#market, ...universe.watched];
     this.#windows = new TableWindows(hosted, markets, { words, ownColumns });
     if ((agent.state as Missed).waitingSymbols !== undefined) this.#wakeIn(agent, LOOK_MS);
   }
@@ -115,7 +117,8 @@ export class TableProxy {
   /** @returns false if this close completes no row, since another market's bar of that row is still open */
   #takePages(agent: RunningAgent, hasWeights: boolean): boolean {
     const hosted = hostedOf(agent);
-    const markets = hasWeights ? strategyOf(hosted).universe.markets : [this.#market];
+    const { universe } = strategyOf(hosted);
+    const markets = hasWeights ? universe.markets : [this.#market, ...universe.watched];
     const histories = new Map(markets.map((market) => [market, agent.history(market)]));
     const due = hasWeights ? dueRowsOf(hosted, histories) : { afterMs: -Infinity, lastMs: Infinity };
     if (due === undefined) return false;
@@ -187,6 +190,15 @@ export class TableProxy {
   #wakeIn(agent: RunningAgent, delayMs: number): void {
     if (this.#openingTimer !== undefined) agent.cancelTimer(this.#openingTimer);
     this.#openingTimer = agent.setTimer(Math.min(delayMs, LOOK_MS) * NS_PER_MILLISECOND);
+  }
+}
+
+/** An indicator brings another market's bars to a copy. A file may name pairs that it never reads, so Python tells of a lack. */
+function followIfPresent({ indicators }: OwnSetup<unknown>, symbol: string): void {
+  try {
+    indicators.price({ market: symbol });
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
   }
 }
 

@@ -21,6 +21,10 @@ export interface MadeTable {
   readonly terms: TableTerms;
   /** The names and short texts in its code and parameters. Some columns are made only if they are among them. */
   readonly words: readonly string[];
+  /** The other markets that a table of signals reads, in any spelling. */
+  readonly reads?: readonly string[];
+  /** What a file that was written for another program says beyond that. */
+  readonly declared?: unknown;
 }
 
 /** The tables of one backtest, or of one member of a swarm, as their checks need them. */
@@ -65,6 +69,10 @@ export interface TableSource {
   made(parameters: unknown): MadeTable;
   signals(parameters: unknown, candles: Candles, options: CallOptions & { readonly hasPlots: boolean }): SignalTable;
   weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable;
+  /** Hands over all markets of the run, so that the function can read the others. */
+  offer(parameters: unknown, candles: readonly Candles[]): void;
+  /** Has the strategy with handlers that was made last compute its columns from the markets that were offered. */
+  computeColumns(options: CallOptions): void;
   /** Computes the tables again on what a desk would see. */
   check(job: TableJob, depth: CheckDepth): TableOutcomes;
   /** Asks a Freqtrade file about the backtest that has just ended. See src/runs/freqtrade/why.ts. */

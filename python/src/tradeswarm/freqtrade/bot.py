@@ -1,0 +1,314 @@
+"""Runs a Freqtrade file with callbacks as a Strategy with handlers. Its columns are those that its table would have."""
+
+import json
+import math
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any, ClassVar, NamedTuple
+
+import numpy as np
+
+from ..strategy.base import Strategy
+from ..strategy.values import Bar, Exits, Fill, Market
+from ..tables.candles import Candles, MarketRows
+from .exits import ROI_OFF, percent, slots_in_effect
+from .frames import Analysed, Frames
+from .pairs import is_named, pair_of
+from .position import TAG_CHARS_MAX, Position, Rules, least_stake
+from .protections import Protections
+from .signals import populated, signals_in
+from .table import FreqtradeTable
+from .timeframes import timeframe_to_prev_date
+from .trade import Order, Trade, restored_trade, time_of
+from .wallets import Wallets
+
+_STATE_CHARS_MAX = 60_000
+"""The engine keeps 65,536. Closed trades take the room that the open ones leave."""
+_EXIT_REASONS = {"stop": "stop_loss", "takeProfit": "roi", "operator": "force_exit"}
+_PRICES = ("open", "high", "low", "close", "volume")
+
+
+class _Entry(NamedTuple):
+    """An entry order that has not filled yet."""
+
+    side: int
+    leverage: float
+    tag: str | None
+    time_ms: int
+
+
+class FreqtradeBot(Strategy):
+    _columns_table: ClassVar[type[FreqtradeTable]]
+
+    def __init__(self, **parameters: object) -> None:
+        attrs = {market: market._asdict() for market in self.markets}
+        self._configured = self._columns_table._as_written.variant(parameters, list(attrs.values()))
+        self._own = own = self._configured.strategy
+        self._trades = self._configured.trades
+        self._rules = Rules(self, own)
+        self._caller = self._rules.caller
+        self._slots = slots_in_effect(own)
+        self._is_futures = own.config["trading_mode"] == "futures"
+        self._pairs = {market: pair_of(attrs[market], is_futures=self._is_futures) for market in self.markets}
+        names = own.config["exchange"]["pair_whitelist"]
+        listed = dict.fromkeys(market for name in names for market in self.markets if is_named(attrs[market], name))
+        self._places = {market: place for place, market in enumerate(listed)}
+        """Of the markets that it may enter, in the pair list."""
+        self._positions: dict[Market, Position] = {}
+        self._entries: dict[Market, _Entry] = {}
+        self._rows: dict[Market, Analysed] = {}
+        self._protections: Protections | None = None
+        self._has_all_candles = False
+        """True in a backtest, which computes the columns once and saves no state."""
+        self._close_ms = 0
+        self._decided_ms = 0
+        """The last close at which orders could be sent."""
+        self.failures = self._caller.failures
+        self.moved_stops = self._rules.moved_stops
+        own.wallets = Wallets(own.config, self._trades, self._balance)
+
+    @classmethod
+    def _parameter_names(cls) -> list[str]:
+        return cls._columns_table._parameter_names()
+
+    def _take_all_candles(self, markets: Mapping[str, MarketRows]) -> None:
+        """A backtest calls it before the start."""
+        self._has_all_candles = True
+        self._configured.activate()
+        wallets, self._own.wallets = self._own.wallets, self._configured.idle_wallets
+        self._analyse({market: markets[self._engine_link.name_of(market)] for market in self.markets}, math.inf)
+        self._own.wallets = wallets
+
+    def on_start(self) -> None:
+        self._caller.is_logged = not self._has_all_candles
+        if not (state := self.state):
+            return
+        self._decided_ms, self._trades.count = state["decided_ms"], state["count"]
+        self._trades.closed[:] = map(restored_trade, state["closed"])
+        self._own._locks.restore(state["locks"])
+        for market, pair in self._pairs.items():
+            if pair in state["entries"]:
+                self._entries[market] = _Entry(*state["entries"][pair])
+            if pair in state["open"]:
+                self._open(market, restored_trade(state["open"][pair]))
+
+    def on_bars(self, bars: list[Bar]) -> None:
+        self._close_ms = close_ms = bars[0].close_ms
+        positions = self._positions
+        for bar in bars if positions else ():
+            if (position := positions.get(bar.market)) and position.trade.open_ms < close_ms:
+                position.see(bar)
+        if self.is_warming_up:
+            return
+        now = self._begin(close_ms)
+        if not self._has_all_candles:
+            self._analyse({market: self._window_of(market) for market in self.markets}, close_ms)
+        rows = self._rows
+        self._frames.now_ms = close_ms
+        bars = [bar for bar in bars if bar.market in rows and rows[bar.market].move_to(bar.open_ms)]
+        busy = {order.market for order in self.orders}
+        if positions or self._entries or not self._has_all_candles:
+            self._reconcile(bars, busy, now)
+        self._caller.ask("bot_loop_start", None, current_time=now)
+        for bar in bars if positions else ():
+            if bar.market in positions and bar.market not in busy:
+                positions[bar.market].decide(bar, rows[bar.market], now, min(self._decided_ms, bar.open_ms))
+        signalled = [bar for bar in bars if (each := rows[bar.market]).entry(each.row) and bar.market in self._places]
+        for bar in sorted(signalled, key=lambda bar: (bar.market not in positions, self._places[bar.market])):
+            if bar.market not in busy:
+                self._enter(bar, now)
+        self._decided_ms = close_ms
+        self._save(now)
+
+    def on_fill(self, fill: Fill) -> None:
+        market, side = fill.market, 1 if fill.side == "buy" else -1
+        # Freqtrade dates a fill by the opening of its candle.
+        time_ms = self._close_ms
+        if not self._has_all_candles and not self._rows:
+            time_ms = int(timeframe_to_prev_date(self._own.timeframe, self.now).timestamp() * 1000)
+        now = self._begin(time_ms)
+        position = self._positions.get(market)
+        if position is None:
+            entry = self._entries.get(market)
+            # The next close takes over any position that is left unexplained.
+            if entry is None or entry.side != side:
+                return
+            del self._entries[market]
+            position = self._open(market, self._new_trade(market, entry, fill.price))
+            position.trade.fee_open = max(0.0, fill.fee / (fill.price * fill.qty * market.multiplier))
+            position.last_rate = fill.price
+            time_ms = entry.time_ms
+        trade = position.trade
+        amount = fill.qty * market.multiplier
+        order = trade.take_fill(
+            Order(f"{fill.order_id}{fill.side}", fill.side, fill.price, amount, fill.tag, time_ms, trade.leverage)
+        )
+        if len(trade.orders) == 1:
+            position.set_first_stop()
+            position.sent_stop = trade.stop_loss
+            roi = self._first_roi()
+            position.sent_target = 0.0 if roi is None else trade.calc_close_rate_for_roi(roi)
+        is_closed = trade.amount < market.lot * market.multiplier / 2
+        if is_closed:
+            trade.amount = order.amount
+            reason = _EXIT_REASONS.get(fill.exit or "", fill.exit) or fill.tag or "force_exit"
+            self._close(market, "trailing_stop_loss" if fill.exit == "stop" and trade.is_stop_loss_trailing else reason)
+        if is_closed or fill.leaves_qty == 0:
+            self._caller.ask("order_filled", None, pair=trade.pair, trade=trade, order=order, current_time=now)
+            if not is_closed and not position.is_leaving and not self.is_warming_up and self.holding(market).qty != 0:
+                position.after_fill(fill.price, self._rows.get(market), now)
+        self._save(now)
+
+    def _begin(self, time_ms: int) -> datetime:
+        """Before a handler calls any code of the file's."""
+        self._configured.activate()
+        self._own.wallets.forget_orders()
+        now = self._own._now = time_of(time_ms)
+        return now
+
+    def _analyse(self, markets: Mapping[Market, MarketRows], end_ms: float) -> None:
+        own = self._own
+        own.dp._analysed.clear()
+        self._rows.clear()
+        for market in (*self._places, *(each for each in self._positions if each not in self._places)):
+            if len(markets[market].row_ms) == 0:
+                continue
+            candles = Candles([markets[market]], is_wide=False, time_zone="UTC").whole.own_frame()
+            frame = populated(own, candles, list(markets.values()))
+            self._rows[market] = Analysed(frame, signals_in(own, frame, candles), markets[market].row_ms)
+        self._frames = own.dp._frames = Frames(list(markets.values()), own.timeframe, end_ms)
+        own.dp._analysed.update((self._pairs[market], rows) for market, rows in self._rows.items())
+        own._locks.timeframe = own.timeframe
+
+    def _window_of(self, market: Market) -> MarketRows:
+        rows = [(bar.open_ms, bar.open, bar.high, bar.low, bar.close, bar.volume) for bar in self.history(market)]
+        return MarketRows(market._asdict(), _PRICES, np.array(rows, float).reshape(-1, 1 + len(_PRICES)).T)
+
+    def _reconcile(self, bars: list[Bar], busy: set[Market], now: datetime) -> None:
+        """The engine's positions are the truth. Fees in the base asset, dust or a lost fill make them differ."""
+        self._entries = {market: entry for market, entry in self._entries.items() if market in busy}
+        for bar in bars:
+            market = bar.market
+            position = self._positions.get(market)
+            if market in busy or (position is None and self._has_all_candles):
+                continue
+            holding = self.holding(market)
+            if position is not None and position.trade.side * holding.qty <= 0:
+                trade = position.trade
+                trade.take_fill(Order("", trade.exit_side, bar.close, trade.amount, None, bar.open_ms, trade.leverage))
+                self._close(market, "force_exit")
+                position = None
+            if holding.qty == 0:
+                continue
+            amount = abs(holding.qty) * market.multiplier
+            if position is None:
+                entry = _Entry(1 if holding.qty > 0 else -1, 1.0, holding.tag, holding.entry_ms or bar.open_ms)
+                trade = self._new_trade(market, entry, holding.entry_price)
+                trade.take_fill(Order("0", trade.entry_side, holding.entry_price, amount, entry.tag, entry.time_ms, 1))
+                position = self._open(market, trade)
+                position.set_first_stop()
+                if holding.stop_price is not None:
+                    trade.stop_loss = holding.stop_price
+                position.see(bar)
+            position.trade.amount = amount
+            position.is_leaving = False
+
+    def _enter(self, bar: Bar, now: datetime) -> None:
+        own, caller, market, rate = self._own, self._caller, bar.market, bar.close
+        rows = self._rows[market]
+        side, held = rows.entry(rows.row), self._positions.get(market)
+        if held is not None and not (held.is_leaving and held.trade.side != side):
+            return
+        used = len(self._entries) + sum(not each.is_leaving for each in self._positions.values())
+        pair, direction, tag = self._pairs[market], "long" if side > 0 else "short", rows.enter_tag(rows.row)
+        if used >= (self._slots or math.inf) or own._locks.is_pair_locked(pair, now, direction):
+            return
+        if not (proposed := own.wallets.proposed_stake(own.stake_amount, self._slots)):
+            return
+        facts = {"pair": pair, "current_time": now, "entry_tag": tag, "side": direction}
+        leverage = self._leverage(rate, facts)
+        least, most = least_stake(market, rate, leverage), own.wallets.get_available_stake_amount()
+        limits = {"proposed_stake": proposed, "min_stake": least, "max_stake": most, "leverage": leverage}
+        answer = caller.ask("custom_stake_amount", proposed, current_rate=rate, **limits, **facts)
+        stake = min(caller.number("custom_stake_amount", answer) or 0.0, most)
+        order = {"order_type": "market", "amount": stake * leverage / rate, "rate": rate, "time_in_force": "GTC"}
+        if stake < least or not caller.ask("confirm_trade_entry", True, **order, **facts):
+            return
+        exits = Exits()
+        if self._rules.loss < leverage:
+            exits["stop_loss"] = percent(self._rules.loss / leverage)
+        if (roi := self._first_roi()) is not None:
+            exits |= Exits(take_profit=percent(roi / leverage), after_fees=True)
+        send = self.buy if side > 0 else self.sell
+        send(market, value=stake * leverage, exits=exits or None, tag=tag and tag[:TAG_CHARS_MAX])
+        self._entries[market] = _Entry(side, leverage, tag, bar.close_ms)
+        own.wallets.count_order(stake)
+
+    def _leverage(self, rate: float, facts: Mapping[str, object]) -> float:
+        if not self._is_futures:
+            return 1.0
+        caller, most = self._caller, float(self._own.config["max_leverage"])
+        answer = caller.ask("leverage", 1.0, current_rate=rate, proposed_leverage=1.0, max_leverage=most, **facts)
+        wanted = max(1.0, caller.number("leverage", answer) or 1.0)
+        return min(wanted, most)
+
+    def _first_roi(self) -> float | None:
+        """The ROI that can go with the entry order, since no code of the file's has a say in it."""
+        roi = self._rules.roi_at(0)
+        is_plain = not self._own.ignore_roi_if_entry_signal and not self._caller.has("confirm_trade_exit")
+        return roi if is_plain and 0 < roi < min(ROI_OFF, 1) else None
+
+    def _new_trade(self, market: Market, entry: _Entry, rate: float) -> Trade:
+        self._trades.count += 1
+        trade = Trade(self._trades.count, self._pairs[market], entry.side, entry.leverage, entry.tag, entry.time_ms)
+        trade.max_rate = trade.min_rate = rate
+        return trade
+
+    def _open(self, market: Market, trade: Trade) -> Position:
+        self._trades.open[trade.pair] = trade
+        position = self._positions[market] = Position(self._rules, market, trade)
+        return position
+
+    def _close(self, market: Market, reason: str) -> None:
+        own, trade = self._own, self._positions.pop(market).trade
+        trade.exit_reason = reason
+        del self._trades.open[trade.pair]
+        self._trades.closed.append(trade)
+        if own.protections and own.config.get("enable_protections", True):
+            self._protections = self._protections or Protections(own.protections, own.timeframe)
+            self._protections.after_exit(self._trades.closed, own._locks, own._now, self._balance())
+
+    def _balance(self) -> float:
+        """The equity without what the open trades have gained, or have paid in fees."""
+        balance = self.equity
+        for position in self._positions.values():
+            trade = position.trade
+            gain = trade.side * (position.last_rate - trade.open_rate) - trade.fee_open * trade.open_rate
+            balance -= trade.amount * gain
+        return balance
+
+    def _save(self, now: datetime) -> None:
+        if self._has_all_candles:
+            return
+        state: dict[str, Any] = {
+            "decided_ms": self._decided_ms if self._positions else 0,
+            "count": self._trades.count,
+            "open": {pair: trade.saved() for pair, trade in self._trades.open.items()},
+            "entries": {self._pairs[market]: list(entry) for market, entry in self._entries.items()},
+            "locks": self._own._locks.saved(now),
+            "closed": [],
+        }
+        room = _STATE_CHARS_MAX - len(json.dumps(state))
+        for trade in reversed(self._trades.closed):
+            saved = trade.saved()
+            if (room := room - len(json.dumps(saved))) < 0:
+                break
+            state["closed"].insert(0, saved)
+        self.state = state
+
+
+def bot_of(columns: type[FreqtradeTable]) -> type[FreqtradeBot]:
+    members = {"__module__": columns.__module__, "_columns_table": columns, "bars": columns.bars}
+    if (desk := getattr(columns, "desk", None)) is not None:
+        members["desk"] = desk
+    return type(columns.__name__, (FreqtradeBot,), members)

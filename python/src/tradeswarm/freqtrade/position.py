@@ -1,0 +1,276 @@
+"""Freqtrade's rules for an open trade: additions, exits, the stop and the ROI."""
+
+import math
+from datetime import datetime
+from typing import Any
+
+from ..strategy.base import Strategy
+from ..strategy.values import Bar, Market
+from .caller import Caller
+from .exits import ROI_OFF, loss_of, roi_steps
+from .frames import Analysed
+from .interface import IStrategy
+from .trade import Trade
+
+TAG_CHARS_MAX = 100
+
+
+class Rules:
+    """What all positions of a strategy share."""
+
+    def __init__(self, engine: Strategy, strategy: IStrategy) -> None:
+        self.engine = engine
+        self.strategy: Any = strategy
+        self.caller = Caller(strategy)
+        self.steps = roi_steps(strategy)[::-1]
+        """The last first."""
+        self.loss = loss_of(strategy)
+        self.moves_stop = bool(strategy.use_custom_stoploss or strategy.trailing_stop)
+        self.has_custom_roi = bool(strategy.use_custom_roi) and self.caller.has("custom_roi")
+        code = getattr(strategy.custom_stoploss, "__code__", None)
+        names = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount] if code else ()
+        self.stops_after_fill = "after_fill" in names
+        """Freqtrade makes the call after a fill only for a callback that names this parameter."""
+        self.moved_stops: list[tuple[str, int, int, float]] = []
+        """Where Freqtrade's backtest fills a stop in the candle that moves it: symbol, entry, candle and price."""
+
+    def roi_at(self, minutes: int) -> float:
+        for age, gain in self.steps:
+            if age <= minutes:
+                return gain
+        return math.inf
+
+
+class Position:
+    """An open trade, and the exits that the engine has for it. A price of 0 stands for none."""
+
+    def __init__(self, rules: Rules, market: Market, trade: Trade) -> None:
+        self.trade = trade
+        self.market = market
+        self.last_rate = trade.open_rate
+        self.is_leaving = False
+        """Whether its closing order has been sent at this close."""
+        self.sent_stop = self.sent_target = math.nan
+        self._rules = rules
+        self._has_moved_stop = False
+
+    def set_first_stop(self) -> None:
+        trade, loss = self.trade, self._rules.loss
+        trade.stop_loss = trade.initial_stop_loss = max(0.0, trade.open_rate * (1 - trade.side * loss / trade.leverage))
+        trade.stop_loss_pct = trade.initial_stop_loss_pct = -loss
+
+    def see(self, bar: Bar) -> None:
+        trade = self.trade
+        self.last_rate = bar.close
+        trade.max_rate = max(trade.max_rate, bar.high)
+        trade.min_rate = min(trade.min_rate, bar.low)
+
+    def decide(self, bar: Bar, rows: Analysed, now: datetime, undecided_ms: float) -> None:
+        """At a close. The exit signals count of all candles that opened from `undecided_ms` on."""
+        rules, trade = self._rules, self.trade
+        if rules.strategy.position_adjustment_enable:
+            self._adjust(now)
+        if rules.strategy.use_exit_signal and not self.is_leaving:
+            reason = self._exit_reason(rows, now, undecided_ms)
+            if reason is not None and self._is_confirmed(reason, bar.close, now):
+                self._leave(reason)
+        if self.is_leaving:
+            return
+        if rules.moves_stop:
+            best, worst = (bar.low, bar.high) if trade.is_short else (bar.high, bar.low)
+            before = trade.stop_loss
+            self._move_stop(best, now, is_after_fill=False)
+            if trade.stop_loss != before and trade.side * (trade.stop_loss - worst) >= 0 and not self._has_moved_stop:
+                self._has_moved_stop = True
+                rules.moved_stops.append((self.market.symbol, trade.open_ms, bar.open_ms, trade.stop_loss))
+        self._protect(rows, now)
+
+    def after_fill(self, rate: float, rows: Analysed | None, now: datetime) -> None:
+        """For a whole order that leaves the position open."""
+        rules, trade = self._rules, self.trade
+        self.last_rate = rate
+        if len(trade.orders) > 1:
+            self._tighten(trade.open_rate, trade.stop_loss_pct, is_trailed=False)
+            # The engine's exits may be percentages, which would move with the average price.
+            self.sent_stop = self.sent_target = math.nan
+        # After a restart, the columns come with the next close.
+        if rows is None:
+            return
+        if rules.stops_after_fill:
+            self._move_stop(rate, now, is_after_fill=True)
+        if rules.moves_stop:
+            self._move_stop(rate, now, is_after_fill=False)
+        self._protect(rows, now)
+
+    def _adjust(self, now: datetime) -> None:
+        rules, trade, rate = self._rules, self.trade, self.last_rate
+        if not rules.caller.has("adjust_trade_position"):
+            return
+        wallets, profit = rules.strategy.wallets, trade.calc_profit_ratio(rate)
+        available, least = wallets.get_available_stake_amount(), least_stake(self.market, rate, trade.leverage)
+        answer = rules.caller.ask(
+            "adjust_trade_position",
+            None,
+            trade=trade,
+            current_time=now,
+            current_rate=rate,
+            current_entry_rate=rate,
+            current_exit_rate=rate,
+            current_profit=profit,
+            current_entry_profit=profit,
+            current_exit_profit=profit,
+            min_stake=least,
+            max_stake=available,
+        )
+        amount, tag = (*answer, None, None)[:2] if isinstance(answer, tuple) else (answer, None)
+        stake = rules.caller.number("adjust_trade_position", amount)
+        tag = str(tag)[:TAG_CHARS_MAX] if tag else None
+        if not stake:
+            return
+        if stake < 0:
+            self._reduce(-stake / trade.stake_amount, tag or "partial_exit")
+            return
+        is_full = -1 < rules.strategy.max_entry_position_adjustment < trade.nr_of_successful_entries
+        if not is_full and (stake := min(stake, available)) >= least:
+            send = rules.engine.sell if trade.is_short else rules.engine.buy
+            send(self.market, value=stake * trade.leverage, tag=tag)
+            wallets.count_order(stake)
+
+    def _reduce(self, share: float, tag: str) -> None:
+        rules, trade = self._rules, self.trade
+        if (1 - share) * trade.amount < self.market.lot / 2:
+            self._leave(tag)
+        elif share * trade.amount >= self.market.lot:
+            rules.engine.close(self.market, share=share, tag=tag)
+            rules.strategy.wallets.count_order(-share * trade.stake_amount, share * trade.calc_profit(self.last_rate))
+
+    def _exit_reason(self, rows: Analysed, now: datetime, undecided_ms: float) -> str | None:
+        rules, trade, rate = self._rules, self.trade, self.last_rate
+        strategy = rules.strategy
+        if (row := rows.exit_row(trade.side, max(undecided_ms, trade.open_ms))) is not None:
+            if strategy.exit_profit_only and trade.calc_profit_ratio(rate) <= strategy.exit_profit_offset:
+                return None
+            return rows.exit_tag(row) or "exit_signal"
+        if not rules.caller.has("custom_exit"):
+            return None
+        profit = trade.calc_profit_ratio(rate)
+        answer = rules.caller.ask(
+            "custom_exit",
+            None,
+            pair=trade.pair,
+            trade=trade,
+            current_time=now,
+            current_rate=rate,
+            current_profit=profit,
+        )
+        return (answer if isinstance(answer, str) else "custom_exit") if answer else None
+
+    def _is_confirmed(self, reason: str, rate: float, now: datetime) -> bool:
+        caller, trade = self._rules.caller, self.trade
+        return not caller.has("confirm_trade_exit") or bool(
+            caller.ask(
+                "confirm_trade_exit",
+                True,
+                pair=trade.pair,
+                trade=trade,
+                order_type="market",
+                amount=trade.amount,
+                rate=rate,
+                time_in_force="GTC",
+                exit_reason=reason,
+                sell_reason=reason,
+                current_time=now,
+            )
+        )
+
+    def _leave(self, reason: str) -> None:
+        rules, trade = self._rules, self.trade
+        self.is_leaving = True
+        rules.engine.close(self.market, tag=reason[:TAG_CHARS_MAX])
+        rules.strategy.wallets.count_order(-trade.stake_amount, trade.calc_profit(self.last_rate))
+
+    def _move_stop(self, rate: float, now: datetime, *, is_after_fill: bool) -> None:
+        caller, strategy, trade = self._rules.caller, self._rules.strategy, self.trade
+        profit = trade.calc_profit_ratio(rate)
+        distance = self._rules.loss
+        if strategy.use_custom_stoploss:
+            answer = caller.ask(
+                "custom_stoploss",
+                None,
+                pair=trade.pair,
+                trade=trade,
+                current_time=now,
+                current_rate=rate,
+                current_profit=profit,
+                after_fill=is_after_fill,
+            )
+            if custom := caller.number("custom_stoploss", answer):
+                distance = custom
+                if is_after_fill:
+                    self._place(rate, distance)
+                else:
+                    self._tighten(rate, distance, is_trailed=True)
+        offset = strategy.trailing_stop_positive_offset or 0
+        if strategy.trailing_stop and (profit >= offset or not strategy.trailing_only_offset_is_reached):
+            is_positive = profit > offset and strategy.trailing_stop_positive is not None
+            self._tighten(rate, strategy.trailing_stop_positive if is_positive else distance, is_trailed=True)
+
+    def _tighten(self, rate: float, distance: float, *, is_trailed: bool) -> None:
+        trade = self.trade
+        if trade.side * (self._stop_at(rate, distance) - trade.stop_loss) >= self.market.tick / 2:
+            self._place(rate, distance)
+            trade.is_stop_loss_trailing |= is_trailed
+
+    def _place(self, rate: float, distance: float) -> None:
+        self.trade.stop_loss = self._stop_at(rate, distance)
+        self.trade.stop_loss_pct = -abs(distance)
+
+    def _stop_at(self, rate: float, distance: float) -> float:
+        """A distance is a share of the stake, so leverage brings the stop nearer."""
+        return max(0.0, rate * (1 - self.trade.side * abs(distance) / self.trade.leverage))
+
+    def _protect(self, rows: Analysed, now: datetime) -> None:
+        """Hand the stop and the take-profit to the engine, where they work without this process."""
+        trade, tick = self.trade, self.market.tick
+        stop = trade.stop_loss if abs(trade.stop_loss_pct) < trade.leverage and trade.stop_loss >= tick else 0.0
+        if stop and trade.side * (stop - self.last_rate) >= 0:
+            self._leave("trailing_stop_loss" if trade.is_stop_loss_trailing else "stop_loss")
+            return
+        target = self._target(rows, now)
+        if self.is_leaving:
+            return
+        changes: dict[str, Any] = {}
+        # A callback may move a stop, but none takes it away.
+        if stop and not abs(stop - self.sent_stop) < tick / 2:
+            changes["stop_price"] = self.sent_stop = stop
+        if not abs(target - self.sent_target) < tick / 2:
+            self.sent_target = target
+            changes |= {"profit_price": target} if target else {"remove": "take_profit"}
+        if changes:
+            self._rules.engine.set_exits(self.market, **changes)
+
+    def _target(self, rows: Analysed, now: datetime) -> float:
+        """The price of the ROI. If the last price is beyond it, the position leaves."""
+        rules, trade = self._rules, self.trade
+        if rules.strategy.ignore_roi_if_entry_signal and rows.enters(trade.side, rows.row):
+            return 0.0
+        minutes = int((now - trade.open_date_utc).total_seconds() // 60)
+        roi = rules.roi_at(minutes)
+        if rules.has_custom_roi:
+            facts = {"trade_duration": minutes, "entry_tag": trade.enter_tag, "side": trade.trade_direction}
+            answer = rules.caller.ask("custom_roi", None, pair=trade.pair, trade=trade, current_time=now, **facts)
+            if (custom := rules.caller.number("custom_roi", answer)) is not None:
+                roi = min(roi, custom)
+        if roi >= ROI_OFF:
+            return 0.0
+        target = trade.calc_close_rate_for_roi(roi)
+        if trade.side * (self.last_rate - target) > 0:
+            if self._is_confirmed("roi", self.last_rate, now):
+                self._leave("roi")
+            return 0.0
+        return target if target >= self.market.tick and self._is_confirmed("roi", target, now) else 0.0
+
+
+def least_stake(market: Market, rate: float, leverage: float) -> float:
+    """That of one lot. The engine denies an order below the exchange's minimum."""
+    return market.lot * market.multiplier * rate / leverage

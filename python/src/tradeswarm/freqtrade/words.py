@@ -1,0 +1,18 @@
+"""Freqtrade's enumerations that strategies import."""
+
+from enum import StrEnum
+from typing import Any
+
+
+def _words(name: str, words: str) -> Any:
+    return StrEnum(name, words.upper())
+
+
+RunMode = _words("RunMode", "live dry_run backtest hyperopt util_exchange util_no_exchange plot webserver other")
+TradingMode = _words("TradingMode", "spot margin futures")
+CandleType = _words("CandleType", "spot futures mark index funding_rate")
+MarketDirection = _words("MarketDirection", "long short even none")
+ExitType = _words(
+    "ExitType",
+    "roi stop_loss stoploss_on_exchange trailing_stop_loss liquidation exit_signal force_exit custom_exit partial_exit",
+)
