@@ -3,14 +3,15 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import numpy as np
 import pandas as pd
 import pytest
 from freqtrade_files import run, write
 from notebook_parts import QUICK, walk
 
 from tradeswarm import backtest
-from tradeswarm.freqtrade.signals import signals_of
 from tradeswarm.strategy.loading import check_parameters, load_strategy
+from tradeswarm.tables.candles import MarketRows
 
 TRAIL = "trailing_stop = True; trailing_stop_positive = 0.01; trailing_stop_positive_offset = 0.02"
 ONLY_OFFSET = "trailing_only_offset_is_reached = True"
@@ -26,18 +27,33 @@ def _with_own_imports(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def load(body: str = "pass", imports: str = "") -> Any:
-    return load_strategy(write(body, imports))
+    """The file's table, which for a file with handlers only makes the columns."""
+    kind = load_strategy(write(body, imports))
+    return getattr(kind, "_columns_table", kind)
+
+
+def made(table: Any, **parameters: object) -> Any:
+    instance = object.__new__(table)
+    instance.__init__(**parameters)
+    return instance
 
 
 def signals(table: Any, **parameters: object) -> pd.DataFrame:
     candles = walk(60)
-    candles.attrs.update(symbol="BTCUSDT", base="BTC", quote="USDT")
-    return pd.DataFrame(signals_of(table._as_written.variant(parameters).strategy, candles))
+    names = {"symbol": "BTCUSDT", "base": "BTC", "quote": "USDT"}
+    candles.attrs.update(names.items())
+    instance = made(table, **parameters)
+    instance._surroundings = ([MarketRows(names, [], np.zeros((1, 0)))], False)
+    return pd.DataFrame(instance.signals(candles))
 
 
-def differences(table: Any) -> list[str]:
+def declared(table: Any, **parameters: object) -> Any:
+    return made(table, **parameters)._declared()["freqtrade"]
+
+
+def differences(table: Any, **parameters: object) -> list[str]:
     """Those that change trades end in an exclamation mark."""
-    found = table._declared()["freqtrade"]["differences"]
+    found = declared(table, **parameters)["differences"]
     on_hours = [each for each in found if each.get("unlessBarsDivideMs", 1) % 3_600_000]
     return [each["setting"] + "!" * each["changesTrades"] for each in on_hours]
 
@@ -89,7 +105,6 @@ def test_a_backtest_trades_the_file_and_names_its_differences_which_live_refuses
         ('minimal_roi = {"0": 100}', STOP, ["minimal_roi"]),
         ("trailing_stop = True", {**STOP, "trail": "5%"}, ["trailing_stop"]),
         (f"{TRAIL}; {ONLY_OFFSET}", LATE_TRAIL, ["trailing_stop"]),
-        (TRAIL, LATE_TRAIL, ["trailing_stop!"]),
         (f"{TRAIL}; {ONLY_OFFSET}; trailing_stop_positive = None", {**LATE_TRAIL, "trail": "5%"}, ["trailing_stop"]),
         (f"{TRAIL}; trailing_stop = False", STOP, []),
         ("use_custom_stoploss = True", {**STOP, "trail": "5%"}, ["trailing_stop"]),
@@ -99,18 +114,10 @@ def test_a_backtest_trades_the_file_and_names_its_differences_which_live_refuses
             ["order_types!", "stoploss_on_exchange"],
         ),
         ('order_time_in_force = {"buy": "gtc", "sell": "fok"}', STOP, ["order_time_in_force!"]),
-        ("sell_profit_only = True; sell_profit_offset = 0.01", STOP, ["exit_profit_offset!"]),
         ("exit_profit_offset = 0.01; ignore_roi_if_entry_signal = True", STOP, []),
-        (
-            'ignore_roi_if_buy_signal = True; minimal_roi = {"60": -1}',
-            {**STOP, "hold_max": "60m"},
-            ["ignore_roi_if_entry_signal!"],
-        ),
-        ('protections = property(lambda self: [{"method": "CooldownPeriod"}])', STOP, ["protections!"]),
-        ('max_open_trades = 2; stake_amount = "unlimited"', STOP, ["max_open_trades!", "stake_amount"]),
+        ('max_open_trades = 2; stake_amount = "unlimited"', STOP, ["stake_amount"]),
         ("def __init__(self, config):\n  self.stoploss = -0.02", {"stop_loss": "2%"}, []),
         ("def bot_start(self, **kwargs):\n  if self.dp: print(self.dp.runmode.value)", STOP, ["runmode!"]),
-        ("def custom_stoploss(self, **kwargs): return -0.01", STOP, ["custom_stoploss"]),
         ('def custom_entry_price(self, proposed_rate, **kwargs):\n  "Idle."\n  return proposed_rate', STOP, []),
         ("def leverage(self, **kwargs): return 1.0\ndef order_filled(self, **kwargs): pass", STOP, []),
         ("size = exits = bars = signals = close = 1\ndef on_tick(self): pass", STOP, []),
@@ -118,28 +125,84 @@ def test_a_backtest_trades_the_file_and_names_its_differences_which_live_refuses
 )
 def test_settings_become_exits_or_are_named(body: str, exits: object, named: list[str]) -> None:
     table = load(body)
-    assert (table.exits, differences(table)) == (exits, named)
+    assert (table._is_table, table.exits, differences(table)) == (True, exits, named)
+
+
+@pytest.mark.parametrize(
+    ("body", "named"),
+    [
+        (TRAIL, ["process_throttle_secs"]),
+        ("sell_profit_only = True; sell_profit_offset = 0.01", []),
+        ('ignore_roi_if_buy_signal = True; minimal_roi = {"60": -1}', []),
+        ('protections = property(lambda self: [{"method": "CooldownPeriod"}])', ["protections"]),
+        ("def custom_stoploss(self, **kwargs): return -0.01", ["process_throttle_secs", "custom_stoploss"]),
+        ("def confirm_trade_exit(self, **kwargs): return False", ["process_throttle_secs", "confirm_trade_exit!"]),
+        ("def bot_start(self): self.wallets.get_free('USDT')", []),
+    ],
+)
+def test_what_no_table_can_do_runs_with_handlers(body: str, named: list[str]) -> None:
+    table = load(body)
+    assert (table._is_table, differences(table)) == (False, named)
+
+
+def test_config_wins_over_the_file_and_a_parameter_over_both() -> None:
+    table, config = load(), {"stoploss": -0.02, "max_open_trades": 6, "stake_amount": "unlimited"}
+    assert (made(table, config=config).exits, made(table, config=config).size) == (
+        {"stop_loss": "2%"},
+        {"equity": "16.5%"},
+    )
+    assert made(table, config=config, stoploss=-0.03).exits == {"stop_loss": "3%"}
+    assert declared(table, config=config, max_open_trades=2)["slots"] == 2
+    assert differences(table, config={"exit_profit_only": True, "exit_profit_offset": 0.01}) == ["exit_profit_offset!"]
+
+
+def test_a_file_declares_the_pairs_and_the_leverage_that_it_needs() -> None:
+    reader = "@informative('4h', 'ETH/{stake}')\n@informative('1d')\ndef slow(self, frame, metadata): return frame"
+    assert declared(load(reader))["otherPairs"] == ["ETH/USDT"]
+    assert load(reader).bars.history == 2_400
+    assert declared(load("def leverage(self, **k): return 3"))["leverage"] == 3
+    assert declared(load("def leverage(self, side, **k): return 3 if side == 'long' else 5"))["leverage"] == 20
+
+
+def test_all_that_cannot_run_is_named_at_once() -> None:
+    body = """
+        order_types = IStrategy.order_types
+        def __init__(self, config): config["freqai"]
+        def set_freqai_targets(self, frame): return self.freqai.start(frame)
+        def custom_entry_price(self, proposed_rate, **k): return 0.99 * proposed_rate
+        @informative("5m")
+        def fast(self, frame, metadata): return frame
+    """
+    with pytest.raises(TypeError, match=r"- FreqAI.*\n- custom_entry_price.*\n- @informative with 5m"):
+        load(body)
+
+
+def test_a_callback_of_limit_orders_is_refused_only_where_freqtrade_would_call_it() -> None:
+    table = load("def custom_entry_price(self, proposed_rate, **k): return 0.99 * proposed_rate")
+    assert differences(table) == []
+    with pytest.raises(TypeError, match="custom_entry_price: callbacks of limit orders"):
+        made(table, config={"order_types": {"entry": "limit"}})
+
+
+def test_a_column_without_values_has_no_signal() -> None:
+    body = """
+        def populate_exit_trend(self, frame, metadata):
+            frame.loc[(), ["exit_long", "exit_tag"]] = (0, "none")
+            return frame
+    """
+    assert not signals(load(body))["exit_long"].any()
 
 
 @pytest.mark.parametrize(
     ("body", "message"),
     [
-        ("use_custom_stoploss = True\ndef custom_stoploss(self, **k): return -0.01", "Mine has custom_stoploss"),
-        (
-            "def confirm_trade_entry(self, **k): return False\ndef custom_sell(self, **k): return 'x'",
-            "entry, custom_sell",
-        ),
-        ("def leverage(self, **k): return 3", "callback leverage .* --leverage"),
-        ("def min_roi_reached(self, *a): return False", "Mine has min_roi_reached"),
-        ("@informative('4h')\ndef slow(self, dataframe, metadata): pass", r"@informative\('4h'\) is not supported"),
-        ("def bot_start(self): self.wallets.get_free('USDT')", "self.wallets.get_free is not supported"),
-        ("def bot_start(self): Trade.get_open_trades()", "Trade.get_open_trades is not supported"),
-        ("def bot_start(self): self.lock_pair('BTC/USDT')", "self.lock_pair is not supported"),
+        ("def min_roi_reached(self, *a): return False", "its own min_roi_reached"),
+        ("def bot_start(self): Trade.get_trades()", "Trade.get_trades is not supported"),
         (
             "def bot_start(self):\n  try: self.dp.ticker('x')\n  except Exception: pass",
             "self.dp.ticker is not supported",
         ),
-        ("def bot_start(self): self.config['exchange']", "exchange: no config.json is read"),
+        ("def bot_start(self): self.config['telegram']", "telegram: self.config has only"),
         ("populate_exit_trend = IStrategy.populate_exit_trend", "expected the method populate_exit_trend"),
         ("stoploss = 0.05", "stoploss: expected a ratio below 0"),
         ("minimal_roi = {age: 0.05 for age in range(1001)}", "minimal_roi: expected at most 1,000 steps"),
@@ -165,7 +228,7 @@ def test_parameters_declare_their_ranges_and_take_only_values_of_their_kind() ->
         mode = CategoricalParameter(["5", None, (1, 2)], default=None, space="buy")
         pause = BooleanParameter(default=True, space="protection")
     """)
-    assert [list(each.values()) for each in table._declared()["freqtrade"]["parameters"]] == [
+    assert [list(each.values()) for each in declared(table)["parameters"]] == [
         ["buy_length", "3..6", True],
         ["sell_gap", "0.02..0.05:0.01", True],
         ["sell_real", "-1.00..1.00:0.01", False],

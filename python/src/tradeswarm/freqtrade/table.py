@@ -69,6 +69,13 @@ class FreqtradeTable(TableStrategy):
     def _other_symbols(self) -> list[str]:
         return other_pairs_of(self._configured.strategy)
 
+    def _kept_for_callbacks(self) -> list[str]:
+        strategy = self._configured.strategy
+        owners = [*reversed(type(strategy).__mro__), strategy]
+        members = {name: value for owner in owners for name, value in vars(owner).items()}
+        kept = [f"self.{name}" for name, value in members.items() if _holds_columns(value)]
+        return [] if self._is_table else kept
+
     def _declared(self) -> dict[str, Any]:
         configured = self._configured
         configured.activate()
@@ -128,6 +135,12 @@ def _code_of(kind: type[IStrategy]) -> type:
         if callable(member) or not (name.startswith("__") or isinstance(member, int | float) or _is_setting(name))
     }
     return type(kind.__name__, (), {**members, "__module__": kind.__module__})
+
+
+def _holds_columns(value: object, depth: int = 3) -> bool:
+    if isinstance(value, dict | list | tuple) and depth > 0:
+        return any(_holds_columns(each, depth - 1) for each in (value.values() if isinstance(value, dict) else value))
+    return isinstance(value, pd.DataFrame | pd.Series)
 
 
 def _is_setting(name: str) -> bool:

@@ -134,6 +134,9 @@ class _Trial:
     def look_ahead(self, outside: Sequence[str]) -> tuple[str, str]:
         if self.leak is not None:
             return "critical", self.leak
+        if kept := self.table.strategy._kept_for_callbacks():
+            found = f"Its callbacks can read later rows of {_names(kept)}, which paper and live do not have"
+            return "warning", f"{found}: the row of current_time is such a row. Use self.dp.get_analyzed_dataframe."
         if self.leaking_columns:
             name, example = next(iter(self.leaking_columns.items()))
             others = list(self.leaking_columns)[1:]

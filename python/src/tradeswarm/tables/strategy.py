@@ -58,6 +58,10 @@ class TableStrategy(Strategy):
         """The other markets that it reads, which a desk must send along."""
         return []
 
+    def _kept_for_callbacks(self) -> list[str]:
+        """After a call: the variables in which it has kept columns that its handlers could read ahead."""
+        return []
+
     def _declared(self) -> dict[str, Any]:
         """What the engine must know of a file that was written for another program."""
         return {}

@@ -1,0 +1,161 @@
+"""Freqtrade's callbacks and other candles, on candles whose right trades can be worked out by hand."""
+
+from typing import Any
+
+import pandas as pd
+import pytest
+from freqtrade_files import write
+from notebook_parts import QUICK, walk
+
+from tradeswarm import backtest
+
+START = pd.Timestamp("2024-01-01", tz="UTC")
+ENTERS_FIRST = """
+    stoploss = -0.5
+    stake_amount = 1000
+    def populate_entry_trend(self, frame, metadata): return frame.assign(enter_long=frame.index == 0)
+    def populate_exit_trend(self, frame, metadata): return frame
+"""
+ALWAYS_ENTERS = ENTERS_FIRST.replace("frame.index == 0", "1")
+
+
+def candles(*closes: float) -> pd.DataFrame:
+    """Each opens at the close before it, and has no wicks."""
+    rows = pd.DataFrame({"close": closes}, pd.date_range(START, periods=len(closes), freq="h"), dtype=float)
+    rows["open"] = rows["close"].shift(fill_value=closes[0])
+    return rows.assign(high=rows.max(axis=1), low=rows.min(axis=1), volume=1e6)
+
+
+def played(body: str, data: Any, **options: Any) -> Any:
+    markets = data if isinstance(data, dict) else {"BTCUSDT": data}
+    return backtest(write(body, "from datetime import timedelta"), markets, **{"fee": 0, **QUICK, **options})
+
+
+def fills(result: Any) -> list[tuple[int, str, float, float]]:
+    """The hour, side, quantity and price of each."""
+    return [(each.time.hour, each.side, each.qty, each.price) for each in result.fills.itertuples()]
+
+
+def sentences(result: Any, check: str) -> list[str]:
+    return [f"{each['severity']}: {each['sentence']}" for each in result.summary["findings"] if each["check"] == check]
+
+
+def test_additions_and_partial_exits_follow_the_trades_own_data() -> None:
+    body = f"""{ENTERS_FIRST}
+    position_adjustment_enable = True
+    max_entry_position_adjustment = 1
+    minimal_roi = {{"0": 0.5}}
+    def adjust_trade_position(self, trade, current_profit, **facts):
+        if current_profit < -0.1:
+            return 2400, "more"
+        if current_profit > 0.1 and not trade.get_custom_data("halved"):
+            trade.set_custom_data("halved", True)
+            return -trade.stake_amount / 2
+    """
+    found = fills(played(body, candles(100, 100, 80, 70, 100, 110, 130, 130)))
+    # The average price is 85, so the ROI lies at 127.5.
+    assert found == [(1, "buy", 10, 100), (3, "buy", 30, 80), (5, "sell", 20, 100), (6, "sell", 20, 127.5)]
+
+
+def test_an_addition_leaves_the_stop_where_it_was() -> None:
+    body = f"""{ENTERS_FIRST}
+    position_adjustment_enable = True
+    def adjust_trade_position(self, trade, current_rate, **facts): return 2400 if current_rate == 80 else None
+    """
+    assert fills(played(body, candles(100, 100, 80, 45, 45)))[-1] == (3, "sell", 40, 50)
+
+
+def test_a_custom_stop_only_tightens_and_no_confirmation_holds_it_back() -> None:
+    body = f"""{ENTERS_FIRST}
+    use_custom_stoploss = True
+    def custom_stoploss(self, current_rate, **facts): return 0.1 if current_rate == 120 else 0.4
+    def confirm_trade_exit(self, **facts): return False
+    def custom_exit(self, **facts): return "now"
+    """
+    assert fills(played(body, candles(100, 110, 120, 125, 100, 100))) == [(1, "buy", 10, 100), (4, "sell", 10, 108)]
+
+
+def test_a_custom_stop_protects_the_candle_of_the_entry() -> None:
+    body = f"{ENTERS_FIRST}\n    use_custom_stoploss = True\n    def custom_stoploss(self, **facts): return -0.02"
+    assert fills(played(body, candles(100, 90, 90))) == [(1, "buy", 10, 100), (1, "sell", 10, 98)]
+
+
+@pytest.mark.parametrize(("mode", "qty", "stop"), [("futures", 50, 90), ("spot", 10, 50)])
+def test_leverage_multiplies_the_stake_and_divides_the_stop_in_futures_only(mode: str, qty: int, stop: int) -> None:
+    body = f"{ENTERS_FIRST}\n    def leverage(self, **facts): return 5"
+    config = {"trading_mode": mode, "max_leverage": 5}
+    result = played(body, candles(100, 100, 40, 40), parameters={"config": config}, leverage=5)
+    assert fills(result) == [(1, "buy", qty, 100), (2, "sell", qty, stop)]
+
+
+def test_slots_go_by_the_pair_list_and_an_unlimited_stake_leaves_out_open_profit() -> None:
+    body = f"""{ALWAYS_ENTERS}
+    def confirm_trade_entry(self, pair, current_time, **facts): return pair == "SOL/USDT" or current_time.hour == 3
+    """
+    pairs = {"pair_whitelist": ["SOL/USDT", "ETH/USDT", "BTC/USDT"]}
+    config = {"max_open_trades": 2, "stake_amount": "unlimited", "exchange": pairs}
+    flat = candles(100, 100, 100, 100, 100)
+    data = {"BTCUSDT": flat, "ETHUSDT": flat, "SOLUSDT": candles(100, 100, 150, 150, 150)}
+    result = played(body, data, parameters={"config": config})
+    assert result.fills[["instrument", "qty"]].to_numpy().tolist() == [["SOLUSDT", 49.5], ["ETHUSDT", 49.5]]
+
+
+def test_locks_and_protections_hold_back_entries() -> None:
+    body = f"{ALWAYS_ENTERS}\n    def custom_exit(self, **facts): return True\n"
+    cooldown = '    protections = [{"method": "CooldownPeriod", "stop_duration_candles": 2}]'
+    lock = "    def bot_loop_start(self, current_time, **facts):\n        if current_time.hour == 2: "
+    lock += "self.lock_pair('BTC/USDT', current_time + timedelta(hours=4))"
+    for more, hours in (("", [1, 3, 5, 7, 9]), (cooldown, [1, 5, 9]), (lock, [1, 7, 9])):
+        assert [hour for hour, side, *_ in fills(played(body + more, candles(*[100] * 10))) if side == "buy"] == hours
+
+
+def test_callbacks_see_only_closed_candles() -> None:
+    body = f"""{ENTERS_FIRST}
+    def custom_exit(self, pair, current_time, **facts):
+        own = self.dp.get_analyzed_dataframe(pair, "1h")[0]
+        longer = self.dp.get_pair_dataframe(pair, "4h")
+        seen = f"{{own['close'].iloc[-1]:g}} {{longer['close'].tolist()}} {{longer['volume'].sum():g}}"
+        return current_time.hour == 7 and seen
+    """
+    assert played(body, candles(*range(100, 112))).trades["exit_reason"].tolist() == ["106 [103.0] 4e+06"]
+
+
+def test_a_failing_callback_counts_as_its_default_and_a_missing_part_of_freqtrade_ends_the_run() -> None:
+    result = played(f"{ENTERS_FIRST}\n    def confirm_trade_entry(self, **facts): return 1 / 0", candles(100, 100, 100))
+    assert len(result.fills) == 1
+    [warning] = [each for each in sentences(result, "freqtrade") if "ZeroDivisionError" in each]
+    assert warning.startswith("warning: confirm_trade_entry")
+    with pytest.raises(Exception, match=r"self\.dp\.orderbook is not supported"):
+        played(f"{ENTERS_FIRST}\n    def custom_exit(self, **facts): self.dp.orderbook()", candles(100, 100, 100))
+
+
+MERGES = """
+    def informative_pairs(self): return [("ETH/USDT", "4h")]
+    def populate_indicators(self, frame, metadata):
+        other = self.dp.get_pair_dataframe("ETH/USDT", "4h")
+        return {merge}.assign(mean=lambda both: both["close"] * both["open_4h"] / both["close_4h"])
+"""
+HONEST = 'merge_informative_pair(frame, other, "1h", "4h")'
+BY_HAND = 'frame.merge(other, on="date", how="left", suffixes=("", "_4h")).ffill()'
+CALLBACK = "    def custom_exit(self, current_profit, **facts): return current_profit > 0.01"
+
+
+@pytest.mark.parametrize("callback", ["", CALLBACK])
+@pytest.mark.parametrize(("merge", "verdict"), [(HONEST, "passed"), (BY_HAND, "critical: The table looks ahead")])
+def test_the_check_finds_a_merge_that_leaks(merge: str, verdict: str, callback: str) -> None:
+    data = {"BTCUSDT": walk(120), "ETHUSDT": walk(120, 2)}
+    config = {"exchange": {"pair_whitelist": ["BTC/USDT"]}}
+    result = played(MERGES.format(merge=merge) + callback, data, parameters={"config": config}, check=True)
+    assert set(result.fills["instrument"]) == {"BTCUSDT"}
+    assert sentences(result, "look-ahead")[0].startswith(verdict)
+
+
+def test_the_check_names_a_kept_frame_whose_later_rows_a_callback_can_read() -> None:
+    body = """
+    def populate_indicators(self, frame, metadata):
+        self.closes = frame.set_index("date")["close"]
+        return super().populate_indicators(frame, metadata)
+    def confirm_trade_entry(self, current_time, rate, **facts): return self.closes.get(current_time, 0) > rate
+    """
+    [sentence] = sentences(played(body, walk(300), check=True), "look-ahead")
+    assert sentence.startswith("warning: Its callbacks can read later rows of self.closes")
