@@ -9,9 +9,9 @@ from typing import Any, ClassVar, NamedTuple
 import numpy as np
 
 from ..strategy.base import Strategy
-from ..strategy.values import Bar, Exits, Fill, Market
+from ..strategy.values import Bar, Fill, Market
 from ..tables.candles import Candles, MarketRows
-from .exits import ROI_OFF, percent, slots_in_effect
+from .exits import slots_in_effect
 from .frames import Analysed, Frames
 from .pairs import is_named, pair_of
 from .position import TAG_CHARS_MAX, Position, Rules, least_stake
@@ -60,6 +60,8 @@ class FreqtradeBot(Strategy):
         self._protections: Protections | None = None
         self._has_all_candles = False
         """True in a backtest, which computes the columns once and saves no state."""
+        self._fee = 0.0
+        """The rate that the last entry has paid."""
         self._close_ms = 0
         self._decided_ms = 0
         """The last close at which orders could be sent."""
@@ -135,7 +137,7 @@ class FreqtradeBot(Strategy):
                 return
             del self._entries[market]
             position = self._open(market, self._new_trade(market, entry, fill.price))
-            position.trade.fee_open = max(0.0, fill.fee / (fill.price * fill.qty * market.multiplier))
+            self._fee = position.trade.fee_open = max(0.0, fill.fee / (fill.price * fill.qty * market.multiplier))
             position.last_rate = fill.price
             time_ms = entry.time_ms
         trade = position.trade
@@ -145,9 +147,6 @@ class FreqtradeBot(Strategy):
         )
         if len(trade.orders) == 1:
             position.set_first_stop()
-            position.sent_stop = trade.stop_loss
-            roi = self._first_roi()
-            position.sent_target = 0.0 if roi is None else trade.calc_close_rate_for_roi(roi)
         is_closed = trade.amount < market.lot * market.multiplier / 2
         if is_closed:
             trade.amount = order.amount
@@ -234,14 +233,12 @@ class FreqtradeBot(Strategy):
         order = {"order_type": "market", "amount": stake * leverage / rate, "rate": rate, "time_in_force": "GTC"}
         if stake < least or not caller.ask("confirm_trade_entry", True, **order, **facts):
             return
-        exits = Exits()
-        if self._rules.loss < leverage:
-            exits["stop_loss"] = percent(self._rules.loss / leverage)
-        if (roi := self._first_roi()) is not None:
-            exits |= Exits(take_profit=percent(roi / leverage), after_fees=True)
+        entry = self._entries[market] = _Entry(side, leverage, tag, bar.close_ms)
+        planned = self._new_trade(market, entry, rate)
+        planned.take_fill(Order("", planned.entry_side, rate, stake * leverage / rate, tag, bar.close_ms, leverage))
+        exits = Position(self._rules, market, planned).first_exits(rows, now)
         send = self.buy if side > 0 else self.sell
         send(market, value=stake * leverage, exits=exits or None, tag=tag and tag[:TAG_CHARS_MAX])
-        self._entries[market] = _Entry(side, leverage, tag, bar.close_ms)
         own.wallets.count_order(stake)
 
     def _leverage(self, rate: float, facts: Mapping[str, object]) -> float:
@@ -252,20 +249,15 @@ class FreqtradeBot(Strategy):
         wanted = max(1.0, caller.number("leverage", answer) or 1.0)
         return min(wanted, most)
 
-    def _first_roi(self) -> float | None:
-        """The ROI that can go with the entry order, since no code of the file's has a say in it."""
-        roi = self._rules.roi_at(0)
-        is_plain = not self._own.ignore_roi_if_entry_signal and not self._caller.has("confirm_trade_exit")
-        return roi if is_plain and 0 < roi < min(ROI_OFF, 1) else None
-
     def _new_trade(self, market: Market, entry: _Entry, rate: float) -> Trade:
-        self._trades.count += 1
-        trade = Trade(self._trades.count, self._pairs[market], entry.side, entry.leverage, entry.tag, entry.time_ms)
+        trade = Trade(self._trades.count + 1, self._pairs[market], entry.side, entry.leverage, entry.tag, entry.time_ms)
+        trade.fee_open = self._fee
         trade.max_rate = trade.min_rate = rate
         return trade
 
     def _open(self, market: Market, trade: Trade) -> Position:
         self._trades.open[trade.pair] = trade
+        self._trades.count = max(self._trades.count, trade.id)
         position = self._positions[market] = Position(self._rules, market, trade)
         return position
 

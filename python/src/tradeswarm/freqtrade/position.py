@@ -5,9 +5,9 @@ from datetime import datetime
 from typing import Any
 
 from ..strategy.base import Strategy
-from ..strategy.values import Bar, Market
+from ..strategy.values import Bar, Exits, Market
 from .caller import Caller
-from .exits import ROI_OFF, loss_of, roi_steps
+from .exits import ROI_OFF, loss_of, percent, roi_steps
 from .frames import Analysed
 from .interface import IStrategy
 from .trade import Trade
@@ -53,11 +53,26 @@ class Position:
         self.sent_stop = self.sent_target = math.nan
         self._rules = rules
         self._has_moved_stop = False
+        self._is_adding = False
+        """Whether an addition has been sent at this close."""
 
     def set_first_stop(self) -> None:
         trade, loss = self.trade, self._rules.loss
         trade.stop_loss = trade.initial_stop_loss = max(0.0, trade.open_rate * (1 - trade.side * loss / trade.leverage))
         trade.stop_loss_pct = trade.initial_stop_loss_pct = -loss
+
+    def first_exits(self, rows: Analysed, now: datetime) -> Exits:
+        """For a trade as its entry would make it. They go with that order, so that no candle is left without them."""
+        trade, exits = self.trade, Exits()
+        self.set_first_stop()
+        self._move_stop_at_fill(now)
+        distance = trade.side * (1 - trade.stop_loss / trade.open_rate)
+        if self._has_stop() and distance > 0:
+            exits["stop_loss"] = percent(distance)
+        roi = self._roi(rows, now)
+        if 0 < roi < trade.leverage and self._is_confirmed("roi", trade.calc_close_rate_for_roi(roi), now):
+            exits |= self._as_gain(roi)
+        return exits
 
     def see(self, bar: Bar) -> None:
         trade = self.trade
@@ -68,6 +83,7 @@ class Position:
     def decide(self, bar: Bar, rows: Analysed, now: datetime, undecided_ms: float) -> None:
         """At a close. The exit signals count of all candles that opened from `undecided_ms` on."""
         rules, trade = self._rules, self.trade
+        self._is_adding = False
         if rules.strategy.position_adjustment_enable:
             self._adjust(now)
         if rules.strategy.use_exit_signal and not self.is_leaving:
@@ -87,20 +103,21 @@ class Position:
 
     def after_fill(self, rate: float, rows: Analysed | None, now: datetime) -> None:
         """For a whole order that leaves the position open."""
-        rules, trade = self._rules, self.trade
+        trade = self.trade
         self.last_rate = rate
+        self._is_adding = False
         if len(trade.orders) > 1:
             self._tighten(trade.open_rate, trade.stop_loss_pct, is_trailed=False)
-            # The engine's exits may be percentages, which would move with the average price.
-            self.sent_stop = self.sent_target = math.nan
         # After a restart, the columns come with the next close.
-        if rows is None:
-            return
-        if rules.stops_after_fill:
-            self._move_stop(rate, now, is_after_fill=True)
-        if rules.moves_stop:
-            self._move_stop(rate, now, is_after_fill=False)
-        self._protect(rows, now)
+        if rows is not None:
+            self._move_stop_at_fill(now)
+            self._protect(rows, now)
+
+    def _move_stop_at_fill(self, now: datetime) -> None:
+        if self._rules.stops_after_fill:
+            self._move_stop(self.last_rate, now, is_after_fill=True)
+        if self._rules.moves_stop:
+            self._move_stop(self.last_rate, now, is_after_fill=False)
 
     def _adjust(self, now: datetime) -> None:
         rules, trade, rate = self._rules, self.trade, self.last_rate
@@ -135,6 +152,7 @@ class Position:
             send = rules.engine.sell if trade.is_short else rules.engine.buy
             send(self.market, value=stake * trade.leverage, tag=tag)
             wallets.count_order(stake)
+            self._is_adding = True
 
     def _reduce(self, share: float, tag: str) -> None:
         rules, trade = self._rules, self.trade
@@ -232,28 +250,39 @@ class Position:
     def _protect(self, rows: Analysed, now: datetime) -> None:
         """Hand the stop and the take-profit to the engine, where they work without this process."""
         trade, tick = self.trade, self.market.tick
-        stop = trade.stop_loss if abs(trade.stop_loss_pct) < trade.leverage and trade.stop_loss >= tick else 0.0
+        stop = trade.stop_loss if self._has_stop() else 0.0
         if stop and trade.side * (stop - self.last_rate) >= 0:
             self._leave("trailing_stop_loss" if trade.is_stop_loss_trailing else "stop_loss")
             return
-        target = self._target(rows, now)
+        roi = self._roi(rows, now)
+        target = self._target(roi, now)
         if self.is_leaving:
             return
         changes: dict[str, Any] = {}
         # A callback may move a stop, but none takes it away.
         if stop and not abs(stop - self.sent_stop) < tick / 2:
             changes["stop_price"] = self.sent_stop = stop
-        if not abs(target - self.sent_target) < tick / 2:
+        if self._is_adding and target and 0 < roi < trade.leverage:
+            # As a gain, it moves with the average price as soon as the addition fills.
+            changes |= self._as_gain(roi)
+            self.sent_target = math.nan
+        elif not abs(target - self.sent_target) < tick / 2:
             self.sent_target = target
             changes |= {"profit_price": target} if target else {"remove": "take_profit"}
         if changes:
             self._rules.engine.set_exits(self.market, **changes)
 
-    def _target(self, rows: Analysed, now: datetime) -> float:
-        """The price of the ROI. If the last price is beyond it, the position leaves."""
+    def _has_stop(self) -> bool:
+        trade = self.trade
+        return abs(trade.stop_loss_pct) < trade.leverage and trade.stop_loss >= self.market.tick
+
+    def _as_gain(self, roi: float) -> Exits:
+        return Exits(take_profit=percent(roi / self.trade.leverage), after_fees=True)
+
+    def _roi(self, rows: Analysed, now: datetime) -> float:
         rules, trade = self._rules, self.trade
         if rules.strategy.ignore_roi_if_entry_signal and rows.enters(trade.side, rows.row):
-            return 0.0
+            return math.inf
         minutes = int((now - trade.open_date_utc).total_seconds() // 60)
         roi = rules.roi_at(minutes)
         if rules.has_custom_roi:
@@ -261,7 +290,12 @@ class Position:
             answer = rules.caller.ask("custom_roi", None, pair=trade.pair, trade=trade, current_time=now, **facts)
             if (custom := rules.caller.number("custom_roi", answer)) is not None:
                 roi = min(roi, custom)
-        if roi >= ROI_OFF:
+        return roi if roi < ROI_OFF else math.inf
+
+    def _target(self, roi: float, now: datetime) -> float:
+        """The price of the ROI. If the last price is beyond it, the position leaves."""
+        trade = self.trade
+        if roi == math.inf:
             return 0.0
         target = trade.calc_close_rate_for_roi(roi)
         if trade.side * (self.last_rate - target) > 0:
