@@ -29,6 +29,10 @@ trailing_stop_positive = 0.01
 trailing_stop_positive_offset = 0.02
 """
 ROI = 'minimal_roi = {"0": 0.02}\n'
+CALLBACK = """
+def confirm_trade_entry(self, pair, **others):
+    return pair[0] != "C"
+"""
 EXPLAINED = ("trailing_stop", "stoploss", "max_open_trades", "startup_candle_count", "minimal_roi")
 
 
@@ -57,8 +61,11 @@ def why(settings: str, *frames: pd.DataFrame, **options: Any) -> list[str]:
         (LONG, {3: (100, 110, 100, 109.5), 4: (109.5, 109.5, 100, 100)}, 0, "79.00 USDT less"),
     ],
 )
-def test_stops_that_move_and_fill_in_one_candle(side: int, moves: dict[int, Candle], fee: object, money: str) -> None:
-    [sentence] = why(TRAIL, candles({2: side, 12: LONG}, moves), fee=fee)
+@pytest.mark.parametrize("settings", [TRAIL, TRAIL + CALLBACK])
+def test_stops_that_move_and_fill_in_one_candle(
+    settings: str, side: int, moves: dict[int, Candle], fee: object, money: str
+) -> None:
+    [sentence] = why(settings, candles({2: side, 12: LONG}, moves), fee=fee)
     assert sentence.startswith("trailing_stop: Freqtrade would end 1 of our 2 trades with a stop that it moves")
     assert f"for {money}." in sentence
 
@@ -98,15 +105,25 @@ def test_a_candle_that_opens_beyond_the_stop() -> None:
     assert "20.00 USDT more" in sentence
 
 
-def test_a_slot_that_is_freed_later_in_the_candle() -> None:
+@pytest.mark.parametrize("settings", [ROI, ROI + CALLBACK])
+def test_a_slot_that_is_freed_later_in_the_candle(settings: str) -> None:
     first = candles({2: LONG, 8: LONG}, {6: (100, 103, 100, 100), 10: (100, 100, 94, 100)})
     # Its signal at 4 finds the slot taken. That at 5 gets it, makes 20, and keeps out the first pair's loss of 50.
     second = candles({4: LONG, 5: LONG}, {12: (100, 103, 100, 100)})
-    [sentence] = why(ROI, first, second, limit={"positionsMax": 1})
+    [sentence] = why(settings, first, second, limit={"positionsMax": 1})
     assert sentence.startswith("max_open_trades: Freqtrade would give 1 entry a slot that is freed only later")
     assert "add 1 trade and leave out 1 of ours, for 70.00 USDT more. That is an estimate" in sentence
-    assert why(ROI, first, second) == []
-    assert why(ROI, first, candles({4: LONG}), limit={"positionsMax": 1}) == []
+    assert why(settings, first, second) == []
+    assert why(settings, first, candles({4: LONG}), limit={"positionsMax": 1}) == []
+
+
+@pytest.mark.parametrize("settings", ["", CALLBACK])
+def test_a_slot_that_an_exit_signal_frees_at_the_opening_serves_both(settings: str) -> None:
+    frames = (candles({2: LONG, 5: EXIT}), candles({5: LONG}))
+    data = dict(zip(("AAAUSDT", "BBBUSDT"), frames, strict=True))
+    result = backtest(write(SIGNALS_BY_VOLUME + settings), data, limit={"positionsMax": 1}, **QUICK)
+    assert len(result.fills) == 3
+    assert why(settings, *frames, limit={"positionsMax": 1}) == []
 
 
 def test_one_slot_serves_several_trades_that_end_in_the_candle_of_their_entry() -> None:
@@ -126,16 +143,35 @@ def populate_indicators(self, dataframe, metadata):
 """
 
 
-def test_signals_that_depend_on_candles_before_the_start() -> None:
+@pytest.mark.parametrize("settings", [ROI, ROI + CALLBACK])
+def test_signals_that_depend_on_candles_before_the_start(settings: str) -> None:
     # From row 10 on, Freqtrade loads row 8 and later ones, so it knows the past only from row 16 on.
     frame = candles({10: LONG, 13: 5, 14: 5, 16: LONG}, {12: (100, 103, 100, 100)})
-    assert why(ROI + NEEDS_HISTORY, frame, start="2024-01-01T10:00Z") == [
+    assert why(settings + NEEDS_HISTORY, frame, start="2024-01-01T10:00Z") == [
         "startup_candle_count: the indicators saw 10 candles before --from, and Freqtrade's would see 2."
         " It would have no entry signal for 1 of our 2 trades, which made 20.00 USDT."
         " It would have 2 entry signals that we lack."
     ]
-    assert why(ROI + NEEDS_HISTORY, frame) == []
-    assert why(ROI, frame, start="2024-01-01T10:00Z") == []
+    assert why(settings + NEEDS_HISTORY, frame) == []
+    assert why(settings, frame, start="2024-01-01T10:00Z") == []
+
+
+def test_freqtrade_loads_as_many_earlier_candles_of_a_longer_timeframe() -> None:
+    body = """
+startup_candle_count = 2
+
+@informative("4h")
+def populate_longer(self, dataframe, metadata):
+    return dataframe.assign(earlier=dataframe["close"].shift(SHIFT))
+
+def populate_indicators(self, dataframe, metadata):
+    return dataframe.assign(volume=dataframe["volume"].where(dataframe["earlier_4h"].notna(), 1e6))
+"""
+    # At noon it has those of 4:00 and 8:00, and we also that of midnight.
+    frame, start = candles({12: LONG}), "2024-01-01T12:00Z"
+    assert why(body.replace("SHIFT", "1"), frame, start=start) == []
+    [sentence] = why(body.replace("SHIFT", "2"), frame, start=start)
+    assert "no entry signal for 1 of our 1 trade" in sentence
 
 
 def test_a_file_that_fails_on_so_few_candles_keeps_its_result() -> None:
@@ -158,3 +194,34 @@ def test_the_summary_and_a_swarm_tell_of_it_after_the_checks() -> None:
     for files in ("Mine.py", "Mine.py Other.py"):
         printed = run(f"backtest {files} --data AAAUSDT.csv --fee 0 --tick 0.000001 --timeout 10m")
         assert printed.split("Differences from Freqtrade")[1].count("for 89.00 USDT more") == 1
+
+
+@pytest.mark.parametrize(
+    ("moves", "money"),
+    [
+        # Its stop moves to 107.80 and is filled. Ours gets there at the close, and fills at the next opening, 100.
+        ({5: (100, 110, 100, 109.5)}, "78.00 USDT more"),
+        # In the entry's candle it takes 2% below the opening, or the low if that is higher.
+        ({3: (100, 110, 97, 109.5)}, "20.00 USDT less"),
+        ({3: (100, 110, 99, 109.5)}, "10.00 USDT less"),
+    ],
+)
+def test_a_custom_stop_that_follows_the_price(moves: dict[int, Candle], money: str) -> None:
+    body = """
+use_custom_stoploss = True
+
+def custom_stoploss(self, current_profit, **others):
+    return -0.02 if current_profit > 0.01 else None
+"""
+    [sentence] = why(body, candles({2: LONG}, moves))
+    assert "1 of our 1 trade with a stop that it moves" in sentence
+    assert f"for {money}." in sentence
+
+
+def test_a_callback_that_raises_is_a_warning_with_its_count_and_first_error() -> None:
+    body = "def confirm_trade_entry(self, current_time, **others):\n    raise ValueError(f'hour {current_time.hour}')"
+    result = backtest(write(SIGNALS_BY_VOLUME + body), {"AAAUSDT": candles({2: LONG, 4: EXIT, 6: LONG})}, **QUICK)
+    [finding] = [each for each in result.summary["findings"] if each["sentence"].startswith("confirm_trade_entry")]
+    assert (finding["check"], finding["severity"], len(result.fills)) == ("freqtrade", "warning", 3)
+    assert "it failed 2 times, and then it counts as its default, as in Freqtrade." in finding["sentence"]
+    assert "The first error: ValueError: hour 3 (line " in finding["sentence"]

@@ -2,13 +2,16 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { Finding, RoundTrip, TrackRecord } from "../performance/track-record.ts";
-import { FREQTRADE, type RunTerms } from "./declared.ts";
+import { FREQTRADE } from "./declared.ts";
 
 /** A backtest of a Freqtrade file that has ended, and whose process still runs. */
-export interface EndedRun extends RunTerms {
+export interface EndedRun {
+  readonly parameters: unknown;
+  /** The most that it could hold at once, by its limits or its markets. */
+  readonly positionsMax: number;
   readonly agent: AgentFactory<never> | undefined;
   readonly record: TrackRecord;
-  /** The fee rate of each traded symbol, in the order in which they get free slots. */
+  /** The fee rate of each symbol. */
   readonly fees: readonly (readonly [symbol: string, rate: number])[];
 }
 
@@ -16,8 +19,8 @@ export interface EndedRun extends RunTerms {
 export function whyFindings({ agent, record, parameters, fees, positionsMax }: EndedRun): Finding[] {
   const { startMs, currency } = record;
   const trades = [...record.trades, ...record.openTrades].map((trade) => rowOf(trade));
-  const question = { fees, trades, startMs, currency, slots: positionsMax, leverage: 1 };
-  const findings = remoteOf(agent)?.tables()?.why(parameters, question) ?? [];
+  const question = { fees, trades, startMs, currency, slots: positionsMax };
+  const findings = remoteOf(agent)?.columns()?.why(parameters, question) ?? [];
   return findings.map((finding) => ({ check: FREQTRADE, ...finding }));
 }
 

@@ -26,13 +26,21 @@ Times = NDArray[np.int64]
 class Frames:
     """The candles of all markets up to a close."""
 
-    def __init__(self, markets: Sequence[MarketRows], timeframe: str, end_ms: float, first_ms: float = -math.inf):
-        """Takes the candles that open from `first_ms` on, and before `end_ms`."""
+    def __init__(
+        self,
+        markets: Sequence[MarketRows],
+        timeframe: str,
+        end_ms: float,
+        first_ms: float = -math.inf,
+        startup_rows: int = 0,
+    ):
+        """Takes the candles that open from `first_ms` on and before `end_ms`, and `startup_rows` earlier ones."""
         self.markets = markets
         self.now_ms = end_ms
         """Candles that close later are hidden. A backtest with callbacks moves it from close to close."""
         self._timeframe = timeframe
         self._period_ms = (first_ms, end_ms)
+        self._startup_rows = startup_rows
         self._made: dict[tuple[str, str], tuple[pd.DataFrame, Times]] = {}
 
     def closed(self, pair: str, timeframe: str) -> pd.DataFrame:
@@ -50,9 +58,11 @@ class Frames:
         if not is_multiple(timeframe, self._timeframe):
             reason = f"other candles are made of the strategy's own, so expected a multiple of {self._timeframe}"
             refuse(f"timeframe {timeframe} for {pair}", reason)
-        first_row, end_row = np.searchsorted(market.row_ms, self._period_ms).tolist()
+        first_ms, end_ms = self._period_ms
+        first_ms -= self._startup_rows * timeframe_to_msecs(timeframe)
+        first_row, end_row = np.searchsorted(market.row_ms, (first_ms, end_ms)).tolist()
         open_ms = market.row_ms[first_row:end_row].astype(np.int64)
-        prices = market.adjusted(first_row, end_row, self._period_ms[1] - 1)[: len(_COLUMNS)]
+        prices = market.adjusted(first_row, end_row, end_ms - 1)[: len(_COLUMNS)]
         if timeframe != self._timeframe and len(open_ms) > 0:
             open_ms, prices = _gathered(open_ms, prices, timeframe)
         dates = pd.DatetimeIndex(open_ms.view("datetime64[ms]"), tz="UTC")

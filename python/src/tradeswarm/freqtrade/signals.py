@@ -45,7 +45,12 @@ def numbers_in(frame: pd.DataFrame, candles: pd.DataFrame) -> dict[str, Any]:
 
 
 def populated(
-    strategy: IStrategy, candles: pd.DataFrame, markets: Sequence[MarketRows], *, is_window: bool = False
+    strategy: IStrategy,
+    candles: pd.DataFrame,
+    markets: Sequence[MarketRows],
+    *,
+    is_window: bool = False,
+    startup_rows: int = 0,
 ) -> pd.DataFrame:
     """The other markets end with the candles. Beside a window of those, they also begin with them, as on a desk."""
     metadata = {"pair": pair_of(candles.attrs, is_futures=strategy.config["trading_mode"] == "futures")}
@@ -55,9 +60,11 @@ def populated(
     frame = candles.reset_index(names="date")
     frame.attrs = {}
     dates = frame["date"] = frame["date"].dt.as_unit("ms")
-    first_ms, last_ms = dates.astype("int64").iloc[[0, -1]]
+    first_ms, last_ms = dates.astype("int64").iloc[[startup_rows, -1]]
     end_ms = int(openings(np.array([last_ms]), strategy.timeframe, 1)[0])
-    strategy.dp._frames = Frames(markets, strategy.timeframe, end_ms, first_ms if is_window else -math.inf)
+    strategy.dp._frames = Frames(
+        markets, strategy.timeframe, end_ms, first_ms if is_window else -math.inf, startup_rows
+    )
     with refusals_kept():
         frame = with_informatives(strategy, frame, metadata["pair"])
         frame = _checked(strategy, "populate_indicators", strategy.populate_indicators(frame, metadata), dates)

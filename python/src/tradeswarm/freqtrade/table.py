@@ -42,7 +42,7 @@ class FreqtradeTable(TableStrategy):
         self._knows_markets = False
 
     def signals(self, candles: pd.DataFrame) -> dict[str, Any]:
-        markets, is_window = self._surroundings
+        markets, cut = self._surroundings
         if not self._knows_markets:
             self._knows_markets = True
             self._configured = self._configured.variant(self._configured.given, [each.attrs for each in markets])
@@ -51,7 +51,7 @@ class FreqtradeTable(TableStrategy):
         if not any(is_named(candles.attrs, pair) for pair in strategy.dp.current_whitelist()):
             # The run has this pair only because the file reads it.
             return {"enter_long": False}
-        frame = populated(strategy, candles, markets, is_window=is_window)
+        frame = populated(strategy, candles, markets, is_window=cut.first_row > 0, startup_rows=cut.startup_rows)
         signals = signals_in(strategy, frame, candles)
         is_old = "enter_long" not in frame
         others = numbers_in(frame, candles)

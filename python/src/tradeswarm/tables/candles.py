@@ -95,6 +95,8 @@ class Cut(NamedTuple):
     until_ms: float
     """Its prices are adjusted for the actions up to this time."""
     shared: SharedColumns
+    startup_rows: int = 0
+    """Freqtrade's backtest loads so many rows before its period, and as many of each longer candle."""
 
     def own_frame(self) -> pd.DataFrame:
         """Many functions write into their frame."""

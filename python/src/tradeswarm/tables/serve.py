@@ -91,7 +91,7 @@ class TableServer:
             case "why":
                 from ..freqtrade.why.findings import findings_of
 
-                return {"findings": findings_of(request, table, self._candles_of)}
+                return {"findings": findings_of(request, table, self._candles_of, self.bot)}
         return self._check(table, request)
 
     def _table(self, parameters: dict[str, object]) -> Table:

@@ -9,7 +9,7 @@ from ..strategy.values import Exits
 if TYPE_CHECKING:
     import pandas as pd
 
-    from .candles import MarketRows
+    from .candles import Cut, MarketRows
     from .shared import SharedColumns
 
 
@@ -41,8 +41,8 @@ class TableStrategy(Strategy):
     """The zone of its candles' index, if that is not the market's."""
     _shared_columns: tuple[SharedColumns, pd.DataFrame]
     """During a call: what is kept, and the frame that the call has got."""
-    _surroundings: tuple[Sequence[MarketRows], bool]
-    """During a call: all markets of the run, and whether its frame lacks its market's first rows."""
+    _surroundings: tuple[Sequence[MarketRows], Cut]
+    """During a call: all markets of the run, and the rows that its frame has."""
 
     def shared(self, function: Callable[..., Any], *given: object, **options: object) -> Any:
         """Call a function once for all variants of a sweep, as in `self.shared(talib.SMA, "close", 20)`.

@@ -91,7 +91,7 @@ class Table:
         terms = _terms_of(strategy)
         frame = cut.own_frame()
         vars(strategy)["_shared_columns"] = (cut.shared, frame)
-        vars(strategy)["_surroundings"] = (candles.run_markets, cut.first_row > 0)
+        vars(strategy)["_surroundings"] = (candles.run_markets, cut)
         try:
             returned = getattr(strategy, method)(frame)
         except KeyError as error:

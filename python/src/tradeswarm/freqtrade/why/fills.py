@@ -37,12 +37,15 @@ def gains_by_rules(run: Run, rules: ExitRules) -> dict[str, list[float]]:
     return gains
 
 
-def gains_by_moved_stops(run: Run, moved_stops: Iterable[MovedStop]) -> list[float]:
+def gains_by_moved_stops(run: Run, rules: ExitRules, moved_stops: Iterable[MovedStop]) -> Iterator[float]:
     """The same for the stops that a file with callbacks has noted as it ran."""
-    pairs = {pair.symbol: pair for pair in run.pairs}
-    prices = {(symbol, pairs[symbol].row_at(ms)): price for symbol, ms, _, price in moved_stops if symbol in pairs}
-    keyed = ((trade, (trade.pair.symbol, trade.entry_row)) for trade in run.trades)
-    return [trade.gain_by_exit_at(prices[key]) for trade, key in keyed if key in prices]
+    trades = {(each.pair.symbol, each.entry_ms): each for each in run.trades}
+    for symbol, entry_ms, open_ms, stop in moved_stops:
+        if (trade := trades.get((symbol, entry_ms))) is None:
+            continue
+        is_first = open_ms == entry_ms
+        price = rules.fill_in_entry_candle(trade.pair, trade.side, trade.entry_row, stop) if is_first else stop
+        yield trade.gain_by_exit_at(price)
 
 
 def fill_sentences(run: Run, gains: dict[str, list[float]]) -> Iterator[str]:

@@ -1,10 +1,16 @@
 """Answers the request that follows the backtest of a Freqtrade file."""
 
 from collections.abc import Callable
+from statistics import median
 from typing import Any
 
+import numpy as np
+
 from ...tables.candles import Candles
+from ...tables.signals import FLAGS
 from ...tables.table import Table
+from ..bot import FreqtradeBot
+from ..pairs import is_named
 from .fills import fill_sentences, funding_sentences, gains_by_moved_stops, gains_by_rules
 from .history import history_sentences
 from .rules import ExitRules
@@ -13,19 +19,31 @@ from .slots import slot_sentences
 
 
 def findings_of(
-    request: Any, table: Table, candles_of: Callable[[list[str]], Candles], bot: Any = None
+    request: Any, table: Table, candles_of: Callable[[list[str]], Candles], bot: FreqtradeBot | None
 ) -> list[dict[str, str]]:
     """`bot` is the strategy that has run, if the file has callbacks."""
-    strategy = table.strategy._configured.strategy
-    run = _run_of(request, table, candles_of)
-    rules = ExitRules(strategy, request["leverage"])
-    # Callbacks can give each trade a stop and an entry price of its own.
-    are_rules_whole = bot is None or not (
-        strategy.use_custom_stoploss or strategy.position_adjustment_enable or request["leverage"] > 1
-    )
-    gains = gains_by_rules(run, rules) if are_rules_whole else {}
+    markets = [(candles_of([symbol]), fee) for symbol, fee in request["fees"]]
+    attrs = [candles.markets[0].attrs for candles, _ in markets]
+    strategy = table.strategy._configured.variant(table.parameters, attrs).strategy if bot is None else bot._own
+    pairs = {
+        candles.symbols[0]: _pair_of(candles, fee, request["startMs"], table, bot)
+        for name in strategy.config["exchange"]["pair_whitelist"]
+        for candles, fee in markets
+        # Freqtrade knows no splits or dividends, so it has no result for such a market.
+        if is_named(candles.markets[0].attrs, name) and len(candles) > 0 and not candles.is_adjusted
+    }
+    trades = [
+        Trade(pair, side, pair.row_at(entry_ms), pair.row_at(exit_ms), *figures)
+        for symbol, side, entry_ms, exit_ms, *figures in request["trades"]
+        if (pair := pairs.get(symbol)) is not None
+    ]
+    # A file with callbacks keeps to its own number of slots, even if the run's limit is higher.
+    slots = min(request["slots"], (bot and bot._slots) or len(pairs))
+    run = Run(list(pairs.values()), trades, slots, request["currency"])
+    rules = ExitRules(strategy, median(_leverages(bot)))
+    gains = gains_by_rules(run, rules) if bot is None or _exits_by_settings(bot) else {}
     if bot is not None:
-        gains["moved"] = gains_by_moved_stops(run, bot.moved_stops)
+        gains["moved"] = list(gains_by_moved_stops(run, rules, bot.moved_stops))
     notes = [
         *fill_sentences(run, gains),
         *slot_sentences(run, rules),
@@ -33,8 +51,8 @@ def findings_of(
         *funding_sentences(run),
     ]
     warnings = [
-        f"{name}: it raised an error {counted(count, 'time')}, and then counts as its default, as in Freqtrade."
-        f" The first was {first.rstrip('.')}."
+        f"{name}: it failed {counted(count, 'time')}, and then it counts as its default, as in Freqtrade."
+        f" The first error: {first}."
         for name, (count, first) in ({} if bot is None else bot.failures).items()
     ]
     return [
@@ -44,25 +62,30 @@ def findings_of(
     ]
 
 
-def _run_of(request: Any, table: Table, candles_of: Callable[[list[str]], Candles]) -> Run:
-    every = ((candles_of([symbol]), fee) for symbol, fee in request["fees"])
-    # Freqtrade knows no splits or dividends, so it has no result for such a market.
-    pairs = {
-        candles.symbols[0]: _pair_of(table, candles, fee, request["startMs"])
-        for candles, fee in every
-        if len(candles) > 0 and not candles.is_adjusted
-    }
-    trades = [
-        Trade(pair, side, pair.row_at(entry_ms), pair.row_at(exit_ms), *figures)
-        for symbol, side, entry_ms, exit_ms, *figures in request["trades"]
-        if (pair := pairs.get(symbol)) is not None
-    ]
-    return Run(list(pairs.values()), trades, request["slots"], request["currency"])
+def _pair_of(candles: Candles, fee: float, start_ms: float, table: Table, bot: FreqtradeBot | None) -> Pair:
+    symbol, first_row = candles.symbols[0], int(candles.row_ms.searchsorted(start_ms))
+
+    def read_flags() -> Flags:
+        if bot is None:
+            return table.whole_flags(candles)
+        rows = next(rows for market, rows in bot._rows.items() if bot._engine_link.name_of(market) == symbol)
+        return np.packbits(np.array([getattr(rows, name) for name in FLAGS], bool), 0, "little").ravel()
+
+    def flags_after(startup: int) -> Flags:
+        cut = candles.cut(first_row - startup, len(candles))._replace(startup_rows=startup)
+        return table.signals(candles, cut).flags[startup:]
+
+    return Pair(symbol, candles.row_ms, candles.markets[0].numbers[1:5], fee, first_row, read_flags, flags_after)
 
 
-def _pair_of(table: Table, candles: Candles, fee: float, start_ms: float) -> Pair:
-    def flags_from(row: int) -> Flags:
-        return table.whole_flags(candles) if row == 0 else table.signals(candles, candles.cut(row, len(candles))).flags
+def _leverages(bot: FreqtradeBot | None) -> list[float]:
+    trades = [] if bot is None else [*bot._trades.closed, *bot._trades.open.values()]
+    return [each.leverage for each in trades] or [1]
 
-    first_row = int(candles.row_ms.searchsorted(start_ms))
-    return Pair(candles.symbols[0], candles.row_ms, candles.markets[0].numbers[1:5], fee, first_row, flags_from)
+
+def _exits_by_settings(bot: FreqtradeBot) -> bool:
+    """Whether the stop and the ROI of every trade follow from its entry and the file's settings."""
+    own = bot._own
+    switches = (own.use_custom_stoploss, own.use_custom_roi, own.position_adjustment_enable)
+    may_refuse = own.ignore_roi_if_entry_signal or bot._caller.has("confirm_trade_exit")
+    return not any(switches) and not may_refuse and len(set(_leverages(bot))) == 1

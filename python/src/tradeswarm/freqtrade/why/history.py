@@ -30,7 +30,7 @@ def _differences(run: Run, pairs: list[Pair], startup: int) -> Iterator[str]:
     further = 0
     for pair in pairs:
         first, ours = pair.first_row, pair.flags
-        theirs = np.concatenate([ours[:first], pair.flags_from(first - startup)[startup:]])
+        theirs = np.concatenate([ours[:first], pair.flags_after(startup)])
         our_entries, their_entries = entries_of(ours), entries_of(theirs)
         further += int(np.count_nonzero(((their_entries != 0) & (their_entries != our_entries))[:-1]))
         for trade in (each for each in run.trades if each.pair is pair):

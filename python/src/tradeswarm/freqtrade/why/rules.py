@@ -86,9 +86,15 @@ class ExitRules:
             return Exit(row, side * (opens[at] if stop > best[at] else stop), "stop")
         if at > 0:
             return Exit(row, side * stops[at + 1], "moved stop")
-        # In the candle of the entry, it assumes that the price turns as soon as the stop follows.
-        if self._strategy.trailing_only_offset_is_reached and self._has_own_trail:
-            gain = self._offset - self._trail
+        return Exit(row, self.fill_in_entry_candle(pair, side, row, side * stops[1]), "moved stop")
+
+    def fill_in_entry_candle(self, pair: Pair, side: int, row: int, stop: float) -> float:
+        """There it assumes that the price has turned as soon as the stop began to follow."""
+        opening, high, low, _ = pair.prices[:, row].tolist()
+        best, worst = (high, low) if side > 0 else (low, high)
+        strategy = self._strategy
+        if self._has_own_trail and strategy.trailing_only_offset_is_reached and not strategy.use_custom_stoploss:
+            price = opening * (1 + side * (self._offset - self._trail))
         else:
-            gain = -distances[0]
-        return Exit(row, side * max(worst[0], opens[0] + abs(opens[0]) * gain), "moved stop")
+            price = opening * stop / best
+        return float(side * max(side * worst, side * price))

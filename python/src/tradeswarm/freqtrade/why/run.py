@@ -25,12 +25,14 @@ class Pair:
     fee: float
     first_row: int
     """The first candle of the backtest's period."""
-    flags_from: Callable[[int], Flags]
-    """Computes the signals of the rows from this one on, without the candles before it."""
+    read_flags: Callable[[], Flags]
+    """The signals that the run has followed."""
+    flags_after: Callable[[int], Flags]
+    """Computes those from `first_row` on, with only so many earlier candles."""
 
     @cached_property
     def flags(self) -> Flags:
-        return self.flags_from(0)
+        return self.read_flags()
 
     def row_at(self, time_ms: float) -> int:
         return int(self.open_ms.searchsorted(time_ms, "right")) - 1

@@ -30,7 +30,7 @@ def slot_sentences(run: Run, rules: ExitRules) -> Iterator[str]:
         f"max_open_trades: Freqtrade would give {counted(reuses, 'entry', 'entries')} a slot that is freed only later"
         f" in the same candle, which no live bot can. In all it would add {counted(len(added), 'trade')}"
         f"{f' and leave out {len(lost):,} of ours' if lost else ''}, for {run.more_or_less(gain)}."
-        " That is an estimate from the file's stop, ROI and exit signals."
+        " That is an estimate from the file's stop, ROI and exit signals alone."
     )
 
 
@@ -57,7 +57,7 @@ def _replayed(run: Run, rules: ExitRules) -> tuple[list[Trade], int]:
 def _signals_by_time(run: Run) -> dict[float, list[_Signal]]:
     """Without those that we passed over although we had room: a callback, a lock or the cash has refused them."""
     entries_ms = np.sort([each.entry_ms for each in run.trades])
-    exits_ms = np.sort([each.exit_ms for each in run.trades])
+    exits_ms = np.sort([each.exit_ms - each.left_at_opening for each in run.trades])
     signals = defaultdict(list)
     for pair in run.pairs:
         ours = {each.entry_row: each for each in run.trades if each.pair is pair}
