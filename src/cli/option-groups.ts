@@ -16,7 +16,7 @@ export const MAIN_OPTIONS: Readonly<Partial<Record<string, string>>> = {
 
 /** The topics of the long help, in its order. */
 export const OPTION_TOPICS: Readonly<Record<string, string>> = {
-  Strategy: "set interval weight rebalance-now delay timeout",
+  Strategy: "set config interval weight rebalance-now delay timeout",
   Search: "vary where search trials seeds objective walk-forward measure trial-timeout mcp",
   Training: "ahead penalty online onnx table",
   Data: "data symbol from to funding extra-data extra-delay benchmark",

@@ -18,6 +18,8 @@ export interface Turn {
   /** The name of the agent that has sent it. */
   readonly sender: string;
   readonly symbol: string;
+  /** Where a pair list has the sender's symbol. It counts before the symbol's name. */
+  readonly place?: number | undefined;
   readonly orderId: number;
 }
 
@@ -55,10 +57,12 @@ export interface Allotment {
   readonly lacksCash: boolean;
 }
 
-/** Agents come in the order of their symbols, and each one's orders in the order of its calls. */
+/** Agents come in the order of their places and then of their symbols, and each one's orders in the order of its calls. */
 export function inTurn<Order extends Turn>(orders: readonly Order[]): Order[] {
   const ranks = new Map<string, number>();
-  const sorted = orders.toSorted((a, b) => bySymbol(a, b) || bySymbol({ symbol: a.sender }, { symbol: b.sender }));
+  const sorted = orders.toSorted(
+    (a, b) => (a.place ?? 0) - (b.place ?? 0) || bySymbol(a, b) || bySymbol({ symbol: a.sender }, { symbol: b.sender }),
+  );
   for (const { sender } of sorted) if (!ranks.has(sender)) ranks.set(sender, ranks.size);
   const rankOf = ({ sender }: Turn): number => ranks.get(sender) ?? 0;
   return sorted.sort((a, b) => rankOf(a) - rankOf(b) || a.orderId - b.orderId);

@@ -6,9 +6,15 @@ import type { BarOptions } from "../../data/bar-types.ts";
 
 type Choice = Pick<BarOptions, "symbol" | "symbols">;
 
+/** @returns undefined if none was typed */
+export function symbolsOf(typed: string | readonly string[] = []): string[] | undefined {
+  const symbols = [...new Set([typed].flat().flatMap((each) => each.split(",")))];
+  return symbols.length === 0 ? undefined : symbols;
+}
+
 /** One symbol may also name a file's rows, while several only choose among the data's. */
 export function symbolChoice(typed: string | readonly string[] = []): Choice {
-  const symbols = [...new Set([typed].flat().flatMap((each) => each.split(",")))];
+  const symbols = symbolsOf(typed) ?? [];
   return symbols.length > 1 ? { symbol: undefined, symbols } : { symbol: symbols.at(0) };
 }
 

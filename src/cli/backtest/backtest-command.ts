@@ -29,7 +29,7 @@ import { onInterrupt, READER_GONE } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
+import type { BacktestFlags } from "./backtest-options.ts";
 import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
@@ -50,6 +50,7 @@ import { CtrlC } from "./ctrl-c.ts";
 import { openAdvisers } from "./open-advisers.ts";
 import { NeedsDesk } from "../../backtest/swarm/needs-desk.ts";
 import { readsFundingRate } from "../../backtest/replay/strategy-sources.ts";
+import { strategyRequest } from "./strategy-request.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -77,7 +78,8 @@ export async function backtestCommand(
   named: readonly string[] = [file],
 ): Promise<number> {
   const terminal = createTerminal(options);
-  const { sources: files, settings: given, swarm } = await requestOfFlags(file, options);
+  const request = await strategyRequest(file, options);
+  const { sources: files, swarm } = request;
   const sources = {
     ...files,
     readsBook: readsBook(options),
@@ -86,9 +88,11 @@ export async function backtestCommand(
   const started = new Date();
   try {
     const code = codeFiles(file);
-    const loaded = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
+    const loaded = await withConsole("stderr", () =>
+      loadInputs(sources, (share) => bar.update(share, "reading"), request.code),
+    );
     const marketModel = marketModelOf(options, { ...loaded, isSwarm: swarm !== undefined });
-    const settled = { ...given, marketModel };
+    const settled = { ...request.settingsFor(loaded), marketModel };
     const unadvised = { file, inputs: loaded, settings: settled };
     await using paying = new AsyncDisposableStack();
     const advice = paying.use(

@@ -21,7 +21,7 @@ import { commandLine } from "../shell/shell-word.ts";
 import { tableText } from "../shell/table-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings, warningsOf } from "./backtest-command.ts";
-import { isYamlOrJson, payingMemberOf, requestOfFlags } from "./backtest-options.ts";
+import { isYamlOrJson, payingMemberOf } from "./backtest-options.ts";
 import { DataNotices } from "./data-notices.ts";
 import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
@@ -33,6 +33,7 @@ import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { stepAfterStress } from "./step-by-verdict.ts";
 import type { Tested } from "./steps-after.ts";
 import { openAdvisers } from "./open-advisers.ts";
+import { strategyRequest } from "./strategy-request.ts";
 
 const COLUMNS = 80;
 const DRAWN_COLUMNS = 60;
@@ -105,17 +106,22 @@ async function stressStrategy(
   notices: DataNotices,
 ): Promise<Stressed> {
   if (options.trader !== undefined) throw new UserError(`--trader needs a scenario with an AI trader, found ${file}`);
-  const { sources, settings: given, swarm } = await requestOfFlags(file, options);
+  const request = await strategyRequest(file, options);
+  const { sources, swarm } = request;
   const bar = new ProgressBar(createTerminal(options));
   const loaded = await withConsole("stderr", () =>
-    loadInputs(sources, (share) => bar.update(share, "reading")),
+    loadInputs(sources, (share) => bar.update(share, "reading"), request.code),
   ).finally(() => bar.clear());
   if (loaded.usualLayer !== undefined)
     throw new UserError(
       "stress --data redraws candles, and cannot serve a strategy with books: backtest it on the recording of a wild day, or stress it on a twin with --market",
     );
   checkCandles([loaded.bars, ...loaded.others], "stress --data");
-  const unadvised = { file, inputs: loaded, settings: { ...given, marketModel: marketModelOf(options, loaded) } };
+  const unadvised = {
+    file,
+    inputs: loaded,
+    settings: { ...request.settingsFor(loaded), marketModel: marketModelOf(options, loaded) },
+  };
   await using advice = await openAdvisers(unadvised, options, bar);
   const { inputs, settings } = advice ?? unadvised;
   const isConfirmed = options.confirmCost === true;

@@ -6,6 +6,7 @@ import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import { nextStep } from "../shell/next-step.ts";
 import { argsOf, type RunPlan } from "../shell/plan-options.ts";
 import { paperMarkets, type TestedMarket } from "./paper-venues.ts";
+import { pairListIn } from "../../agents/strategy/config-parameter.ts";
 
 /** A simulation takes some seconds for each symbol. */
 const SIMULATED_SYMBOLS_MAX = 3;
@@ -43,7 +44,10 @@ export function stepToDesk(files: readonly string[], trial: Trial): string | und
 
   const usesOldNames = listsSymbols !== "none" || trial.namesExchanges === true;
   if (paper.isRenamed && usesOldNames) return undefined;
-  return nextStep(["paper", ...files, ...argsOf({ ...plan, ...paper.plan }, "paper")]);
+  // A Freqtrade file only reads its other markets.
+  const traded = pairListIn(settings.parameters);
+  const chosen = traded && { symbol: [traded.join(",")] };
+  return nextStep(["paper", ...files, ...argsOf({ ...plan, ...paper.plan, ...chosen }, "paper")]);
 }
 
 /** A simulation lasts three days, or else one bar. Daily bars would show next to nothing there, and longer ones take minutes. */

@@ -20,7 +20,7 @@ import {
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
-import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
+import type { BacktestFlags } from "./backtest-options.ts";
 import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
@@ -39,6 +39,7 @@ import { memberLines } from "../../runs/report/results/member-panels.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { openAdvisers } from "./open-advisers.ts";
+import { strategyRequest } from "./strategy-request.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
@@ -79,8 +80,9 @@ export async function sweepCommand(
   args: readonly string[],
 ): Promise<number> {
   const file = fileOfList(files, options.runs);
-  const { settings: given, sources, swarm } = await requestOfFlags(file, options);
-  const fixed = Object.keys(given.parameters);
+  const request = await strategyRequest(file, options);
+  const { sources, swarm } = request;
+  const fixed = Object.keys(request.settings.parameters);
   const { space, search, remarks } = await withConsole("stderr", () => chooseSearch({ ...options, file, fixed }));
   checkSearch({ ...options, search }, space, fixed);
   if (swarm !== undefined) checkSweptSwarm(swarm, space);
@@ -92,9 +94,9 @@ export async function sweepCommand(
   const withBook = { ...sources, readsBook: readsBook(options) };
   const code = codeFiles(file);
   const loaded = await withConsole("stderr", () =>
-    loadInputs(withBook, (share) => bar.update(share, "reading")),
+    loadInputs(withBook, (share) => bar.update(share, "reading"), request.code),
   ).finally(() => bar.clear());
-  const settled = { ...given, marketModel: marketModelOf(options, loaded) };
+  const settled = { ...request.settingsFor(loaded), marketModel: marketModelOf(options, loaded) };
   const unadvised = { file, inputs: loaded, settings: settled };
   await using advice = await openAdvisers(unadvised, options, bar);
   const { inputs, settings } = advice ?? unadvised;

@@ -44,6 +44,12 @@ export const PLAN_OPTIONS = {
     commands: PLAN_COMMANDS,
     ...LIST,
   },
+  config: {
+    flags: "--config <file>",
+    help: "Freqtrade's config.json, for a strategy that was written for Freqtrade; other options win over it",
+    commands: PLAN_COMMANDS,
+    ...TEXT,
+  },
   market: {
     flags: "--market <scenario>",
     help: "market to trade in, such as a twin from calibrate",

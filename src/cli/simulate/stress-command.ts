@@ -31,6 +31,7 @@ import { sectionText } from "./summary-text.ts";
 import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
+import { flagsInSimulation } from "../trade/freqtrade-flags.ts";
 
 const DAYS_MAX = 10_000;
 
@@ -52,7 +53,8 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   const terminal = createTerminal(options);
   const market = readMarket(options.market);
   const code = codeFiles(file);
-  const strategy = await openStrategy([file], options, market.symbols);
+  const flags = await flagsInSimulation([file], options);
+  const strategy = await openStrategy([file], flags, market.symbols);
   const names = [...new Set([CALM, ...stress])];
   checkCostConfirmed({
     file,
@@ -61,7 +63,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
     option: CONFIRM_COST,
   });
   // A mistake in any condition shows before the first day is flown.
-  const [{ scenario, lines }] = names.map((name) => scenarioInMarket(strategy, market, { ...options, stress: [name] }));
+  const [{ scenario, lines }] = names.map((name) => scenarioInMarket(strategy, market, { ...flags, stress: [name] }));
   if (mayPayAdvisers(scenario))
     throw new UserError(
       "the days on a twin share no cache or cap, so advisers can ask no model there: use --data, or one day with run --market",

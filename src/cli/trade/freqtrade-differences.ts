@@ -5,15 +5,15 @@ import { withConsole } from "../../backtest/host/agent-console.ts";
 import { MINUTE_MS, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import { differenceFindings, type FreqtradeFile, freqtradeFileOf } from "../../runs/freqtrade/declared.ts";
+import { differenceFindings, freqtradeFileOf } from "../../runs/freqtrade/declared.ts";
 import { loadIfItHas } from "../../runs/inputs/bar-desks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { runningAgents } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { MAY_BE_FREQTRADES } from "../../runs/freqtrade/config-run.ts";
 
-/** Code that names Freqtrade, or that does not import this package and so has its base class from elsewhere. */
-const MAY_BE_FREQTRADES = /freqtrade|^(?![^]*(?:from|import) tradeswarm)/;
+type Group = Scenario["agents"][number];
 
 /**
  * Each sentence begins with its file's name if the scenario has several files.
@@ -26,13 +26,9 @@ export async function differencesIn(scenario: Scenario, file: string, desks?: re
   const found = new Map<string, Finding>();
   for (const [path, ofFile] of byPath) {
     const prefix = byPath.size > 1 ? `${parse(path).base}: ` : "";
-    for (const group of isPythonFile(path) ? ofFile : []) {
-      const declared = await withConsole("stderr", () => declaredBy(path, group.parameters));
-      const ownBarMs = parseInterval(declared?.interval ?? "") ?? MINUTE_MS;
-      const barMs = group.barInterval === undefined ? ownBarMs : group.barInterval / NS_PER_MILLISECOND;
-      for (const finding of differenceFindings(declared, { barMs }))
-        found.set(prefix + finding.sentence, { ...finding, sentence: prefix + finding.sentence });
-    }
+    const findings = isPythonFile(path) ? await withConsole("stderr", () => findingsOf(path, ofFile, scenario)) : [];
+    for (const finding of findings)
+      found.set(prefix + finding.sentence, { ...finding, sentence: prefix + finding.sentence });
   }
   return [...found.values()];
 }
@@ -49,11 +45,35 @@ export function refuseDifferences(file: string, differences: readonly Finding[])
     );
 }
 
-async function declaredBy(path: string, parameters: unknown): Promise<FreqtradeFile | undefined> {
+/** One process answers for all groups of a file. */
+async function findingsOf(path: string, groups: readonly Group[], scenario: Scenario): Promise<Finding[]> {
   const create = await loadIfItHas(path, MAY_BE_FREQTRADES);
   try {
-    return freqtradeFileOf(create, parameters);
+    return groups.flatMap((group) => {
+      const declared = freqtradeFileOf(create, group.parameters);
+      if (declared === undefined) return [];
+      const ownBarMs = parseInterval(declared.interval ?? "") ?? MINUTE_MS;
+      const barMs = group.barInterval === undefined ? ownBarMs : group.barInterval / NS_PER_MILLISECOND;
+      // The copies of a table cannot count each other's positions, and a scenario has only the limits that it states.
+      const isTable = remoteOf(create)?.tables() !== undefined;
+      const lacksLimit = isTable && (declared.slots ?? Infinity) < positionsMaxOf(scenario, group);
+      const text = `it is not applied until the desk has the limit positionsMax at ${declared.slots}`;
+      const ofSlots = lacksLimit ? [{ setting: "max_open_trades", text, changesTrades: true }] : [];
+      return differenceFindings({ ...declared, differences: [...declared.differences, ...ofSlots] }, { barMs });
+    });
   } finally {
     remoteOf(create)?.close();
   }
+}
+
+/** Limits that begin later in the run do not count. */
+function positionsMaxOf({ venues, desks }: Scenario, group: Group): number {
+  const limits = (desks.find(({ name }) => name === group.desk)?.limits ?? []).filter(
+    ({ limit, at, scope, of }) =>
+      limit === "positionsMax" &&
+      at === undefined &&
+      (scope === "portfolio" || (scope === "strategy" && of === (group.strategy ?? group.name))),
+  );
+  const markets = venues.flatMap(({ instruments }) => instruments).length;
+  return Math.min(markets, ...limits.map(({ value }) => Number(value)));
 }

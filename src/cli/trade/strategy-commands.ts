@@ -39,6 +39,8 @@ import { withOneLeverage } from "./desk-leverage.ts";
 import { freqtradeText } from "../backtest/freqtrade-text.ts";
 import { differencesIn } from "./freqtrade-differences.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
+import { configuredDesk, flagsInSimulation, freqtradeFlags } from "./freqtrade-flags.ts";
+import { pairListIn } from "../../agents/strategy/config-parameter.ts";
 
 /** What the step to `live` risks, unless the paper desk had its own `--cash`. */
 const FIRST_LIVE_CASH = 500;
@@ -69,10 +71,11 @@ export async function runStrategyCommand(
   parsed: RunCommandOptions,
   handed?: HandedBacktest,
 ): Promise<number> {
-  const options: StrategyFlags & RunCommandOptions = withOneLeverage({
+  const asked: StrategyFlags & RunCommandOptions = withOneLeverage({
     ...withExchangeFlags(parsed),
     exchange: undefined,
   });
+  const options = await flagsInSimulation(files, asked);
   const terminal = createTerminal(options);
   const market = await marketOf(options);
   if (market === undefined && (options.stress ?? options.latency) !== undefined)
@@ -93,7 +96,7 @@ export async function runStrategyCommand(
   if (differences.length > 0) terminal.log(freqtradeText(differences));
   const { runCommand } = await import("../simulate/run-command.ts");
   const { seed = scenario.seed } = options;
-  const args = [...files.slice(1), ...argsOf(planOf(options), "run")];
+  const args = [...files.slice(1), ...argsOf(planOf(asked), "run")];
   const data = market?.exchange === undefined ? options.data : market.file;
   const jsonFields = handed && { host: "desk", ...handed };
   const code = await runCommand(files[0], { ...options, data }, { scenario: { ...scenario, seed }, args, jsonFields });
@@ -131,7 +134,9 @@ function withHintOnFields(error: unknown, { set = [] }: StrategyFlags): unknown 
 }
 
 /** The scenario that `paper` or `live` makes of a strategy's file or a swarm. @throws {UserError} */
-export async function planOfStrategy(mode: Mode, files: readonly string[], given: TradeOptions): Promise<TradePlan> {
+export async function planOfStrategy(mode: Mode, files: readonly string[], typed: TradeOptions): Promise<TradePlan> {
+  const configured = await configuredDesk(mode, typed);
+  const given = configured.flags;
   const [file] = files;
   const named = given.exchanges ?? exchangesOfMembers(files, given);
   checkOptions(given.isRehearsal === true ? "paper" : mode, files, { ...given, exchanges: named });
@@ -148,7 +153,10 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   const path = folder.file(MADE_SCENARIO_FILE);
   let opened: Opened;
   try {
-    opened = await openFiles({ mode, files, folder, cash, existing }, options);
+    const fitted = await freqtradeFlags(files, { ...configured, flags: options });
+    // The next step names the config.json again. Its wallet is play money, and no budget for a live desk.
+    const shown = { ...options, cash: typed.cash, interval: typed.interval };
+    opened = await openFiles({ mode, files, folder, cash, existing, shown }, fitted);
   } catch (error) {
     if (!(error instanceof UserError) || existing?.scenario === undefined || options.printScenario === true)
       throw error;
@@ -182,13 +190,15 @@ interface FilesOnDesk {
   readonly folder: DeskFolder;
   readonly cash: number;
   readonly existing: ExistingDesk | undefined;
+  /** The options that the next step takes along. */
+  readonly shown: TradeOptions & NamedExchange;
 }
 
 type Opened = StrategyScenario & Pick<MadeScenario, "place" | "warnings" | "next">;
 
 /** Loads the files, and makes their desk's scenario. @throws {UserError} */
 async function openFiles(
-  { mode, files, folder, cash, existing }: FilesOnDesk,
+  { mode, files, folder, cash, existing, shown }: FilesOnDesk,
   options: TradeOptions & NamedExchange & { readonly exchanges: readonly string[] },
 ): Promise<Opened> {
   const [file] = files;
@@ -218,7 +228,7 @@ async function openFiles(
     lines: [...lines, ...closeLines(strategy, scenario, options)],
     place: placeOf(used, options),
     warnings,
-    next: mode === "paper" ? argsAfterPaper(files, strategy, options) : undefined,
+    next: mode === "paper" ? argsAfterPaper(files, strategy, shown) : undefined,
   };
 }
 
@@ -309,14 +319,15 @@ function closeLines({ intervalMs = 0, books }: StrategyFile, scenario: Scenario,
 /** A rehearsal leads to real market data, without its short bars, and that leads to a real account. */
 function argsAfterPaper(
   files: readonly string[],
-  { symbols, swarm, namesSymbols }: StrategyFile,
+  { symbols, swarm, namesSymbols, parameters }: StrategyFile,
   options: TradeOptions & NamedExchange,
 ): string[] {
   const { exchange, exchanges = [exchange], interval = 0 } = options;
   // Only an edit takes members that name their exchanges elsewhere.
   if (isLocal(options) && (swarm === undefined || !hasOwnExchanges(swarm))) {
     const fullNames = options.symbol?.some((name) => name.includes("@")) === true ? options.symbol : undefined;
-    const ownSymbols = namesSymbols === true && exchanges.length > 1 ? [] : (fullNames ?? symbols);
+    const ownSymbols =
+      namesSymbols === true && exchanges.length > 1 ? [] : (fullNames ?? pairListIn(parameters) ?? symbols);
     const traded = swarm === undefined ? ownSymbols : (options.symbol ?? swarm.opened[0].symbols);
     const plan = {
       ...planOf(options, (name) => name.replace("local", "binance")),

@@ -43,6 +43,7 @@ import { type Training, trainingsOf } from "../../backtest/inputs/trained-models
 import { deskExportOf } from "../../runs/inputs/desk-fields/desk-export.ts";
 import type { StatedDesk } from "../../runs/inputs/desk-fields/stated-desk.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
+import { freqtradeFileOf } from "../../runs/freqtrade/declared.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -59,6 +60,8 @@ export interface StrategyFile {
   /** Of `--instruments` and `--instrument`, if either is given. */
   readonly layers: readonly InstrumentDescriptions[] | undefined;
   readonly parameters: Record<string, unknown>;
+  /** A Freqtrade file's `max_open_trades`, if that is a limit. */
+  readonly slots?: number | undefined;
   /** Whether one agent trades all symbols. */
   readonly isPortfolio: boolean;
   /** Undefined if it takes no bars. */
@@ -159,6 +162,7 @@ export async function openStrategyFile(
   const made = makeOnTrial(trial, trial.agents[0], onBarsOf(observed, settings));
   const isOnBars = made.onBars !== undefined;
   const trainings = trainingsOf(create);
+  const slots = freqtradeFileOf(create, parameters)?.slots ?? undefined;
   remoteOf(create)?.close();
   const intervalMs = flags.interval ?? parseInterval(settings?.interval ?? "");
   const source = modulesOf(path)
@@ -195,6 +199,7 @@ export async function openStrategyFile(
     namesSymbols: settings?.symbols !== undefined,
     layers: layersFor(flags, [...symbols, ...watched]),
     parameters,
+    slots,
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     books: settings?.books,

@@ -44,7 +44,7 @@ export function limitsOf(
   }
   const all: Record<string, unknown> = {
     ...losses,
-    ordersPerSecondMax: orderRateOf(strategy),
+    ...usualLimitsOf(strategy),
     ...given,
   };
   return { limits: Object.entries(all).filter(([, value]) => value !== "none"), ofLosses: losses, given, switches };
@@ -88,6 +88,8 @@ function defaultAmount({ defaultPercent }: LossLimit, cash: number): number {
   return Number(((defaultPercent / 100) * cash).toPrecision(3));
 }
 
-export function orderRateOf({ symbols }: StrategyFile): number {
-  return Math.max(50, 5 * symbols.length);
+/** What a strategy has unless it is told otherwise, apart from the limits on losses. */
+export function usualLimitsOf({ symbols, slots, swarm }: StrategyFile): LimitTexts {
+  const ofSlots = slots !== undefined && swarm === undefined && { positionsMax: slots };
+  return { ordersPerSecondMax: Math.max(50, 5 * symbols.length), ...ofSlots };
 }

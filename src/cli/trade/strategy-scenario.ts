@@ -18,12 +18,13 @@ import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listi
 import { flagsAt } from "./exchange-options.ts";
 import { checkLossAmounts } from "../../desk/model/limits.ts";
 import { checkMemberLosses } from "../../runs/inputs/swarm-limits.ts";
-import { givenLimits, limitsOf, orderRateOf } from "./strategy-limits.ts";
+import { givenLimits, limitsOf, usualLimitsOf } from "./strategy-limits.ts";
 import { adviceFieldOf } from "./advice-field.ts";
 import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
 import { currencyOf, type ExistingDesk, instrumentsAt, onlyQuote, rateText } from "./desk-currency.ts";
 import { reachOf } from "./fix-address.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
+import { withoutConfig } from "../../agents/strategy/config-parameter.ts";
 
 export type { ExistingDesk, StrategyScenario };
 
@@ -229,7 +230,8 @@ export function buildScenario(
 
 function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: Surroundings): Generated {
   const { quote, market, desk = {}, existing } = surroundings;
-  const { name, symbols, parameters, isPortfolio } = strategy;
+  const { name, symbols, isPortfolio } = strategy;
+  const parameters = withoutConfig(strategy.parameters);
   const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, { ...flags, cash }, existing?.terms);
   const division = divisionOf(strategy, flags, cash);
@@ -321,7 +323,7 @@ function buildSwarm(
     desk: deskNameOf(name),
     cash,
     limits,
-    defaultsOf: (member) => ({ ordersPerSecondMax: orderRateOf(member) }),
+    defaultsOf: usualLimitsOf,
     rebalancesNow: flags.rebalanceNow === true,
     lastFileColumns: existing?.scenario?.desks[0]?.swarm?.fileColumns,
   });

@@ -2,6 +2,7 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { Finding } from "../performance/track-record.ts";
+import { configIn } from "../../agents/strategy/config-parameter.ts";
 
 /** The check of all findings on such a file. */
 export const FREQTRADE = "freqtrade";
@@ -58,7 +59,22 @@ export function freqtradeFileOf(
 ): FreqtradeFile | undefined {
   const remote = remoteOf(create);
   if (remote?.loaded().isFreqtrade !== true) return undefined;
-  return (remote.columns()?.made(parameters).declared as { readonly freqtrade: FreqtradeFile }).freqtrade;
+  const declared = remote.columns()?.made(parameters).declared;
+  const { freqtrade } = declared as { readonly freqtrade: FreqtradeFile };
+  return { ...freqtrade, differences: [...freqtrade.differences, ...configDifferences(parameters)] };
+}
+
+/** What a run does not take from config.json. */
+function configDifferences(parameters: unknown): Difference[] {
+  const { not_applied: keys, unread_file: unread } = configIn(parameters);
+  const differences: Difference[] = [];
+  if (unread !== undefined) {
+    const text = `it is not read, although it may override the strategy's settings. Add --config ${unread}`;
+    differences.push({ setting: unread, text, changesTrades: true });
+  }
+  if (keys !== undefined)
+    differences.push({ setting: "--config", text: `not applied: ${keys.join(", ")}`, changesTrades: false });
+  return differences;
 }
 
 /** Each difference that holds in a run. Those that change live trades are warnings, and the rest are notes. */

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { percentText, plural } from "../performance/figure-text.ts";
 import type { KindLabel } from "./kind-name.ts";
 import { BACKTEST_FILE, deskSummaries, hasFile, readRunJson } from "./run-files.ts";
+import { withoutConfig } from "../../agents/strategy/config-parameter.ts";
 
 export interface RunDescription {
   /** Its data, seed, parameters or verdict. */
@@ -148,7 +149,7 @@ function storedPerformance(folder: string): Readonly<Record<string, unknown>> {
 }
 
 function pairs(parameters: Readonly<Record<string, unknown>>): string[] {
-  return Object.entries(parameters).map(
+  return Object.entries(withoutConfig(parameters)).map(
     ([name, value]) => `${name}=${typeof value === "string" ? value : JSON.stringify(value)}`,
   );
 }

@@ -16,6 +16,7 @@ import { checkTerms } from "./table-terms.ts";
 import type { MadeTable } from "./table-source.ts";
 import { TableWindows, type WindowPart } from "./table-windows.ts";
 import { followerOf, type TableFollower } from "./whole-table.ts";
+import { placeInPairList } from "../config-parameter.ts";
 
 /** How often weights that wait look for a kill. After a restart, the markets' hours are known only once the past has been loaded. */
 const LOOK_MS = 1_000;
@@ -93,6 +94,7 @@ export class TableProxy {
     const hosted = hostedOf(agent);
     const { port } = hosted.host;
     strategyOf(hosted).isTable = true;
+    strategyOf(hosted).place = placeInPairList(this.#parameters, this.#market.symbol);
     if (port.table !== undefined) {
       this.#follower = followerOf(port.table, this.#made.terms, hosted);
       return;

@@ -1,0 +1,40 @@
+// The parameter `config`, in which a Freqtrade file gets the settings of its run. Sweeps, scenarios and replays carry it along.
+import { isObject } from "../guard/shape.ts";
+import { pairKey } from "../../core/symbol-spelling.ts";
+
+type Parameters = Readonly<Record<string, unknown>>;
+
+/** Beside these, it has the settings of config.json that a strategy may see. */
+export interface ConfigParameter {
+  readonly [setting: string]: unknown;
+  /** The traded pairs, in the order in which they get slots and cash. */
+  readonly exchange?: { readonly name?: string; readonly pair_whitelist?: readonly string[] };
+  /** The run's leverage. */
+  readonly max_leverage?: number;
+  /** The keys of config.json that have no effect here. */
+  readonly not_applied?: readonly string[];
+  /** A config.json in the working folder that the command was not given. */
+  readonly unread_file?: string;
+}
+
+export function configIn(parameters: unknown): ConfigParameter {
+  const config = isObject(parameters) ? parameters["config"] : undefined;
+  return isObject(config) ? config : {};
+}
+
+export function pairListIn(parameters: unknown): readonly string[] | undefined {
+  const pairs: unknown = configIn(parameters).exchange?.pair_whitelist;
+  return Array.isArray(pairs) ? pairs.map(String) : undefined;
+}
+
+/** Counted from 1. @returns 0 for a symbol that no pair list names */
+export function placeInPairList(parameters: unknown, symbol: string): number {
+  return (pairListIn(parameters) ?? []).findIndex((pair) => pairKey(pair) === pairKey(symbol)) + 1;
+}
+
+/** The parameters for a list that people read. Another strategy's own parameter `config` stays in it. */
+export function withoutConfig(parameters: Parameters): Parameters {
+  if (configIn(parameters).max_leverage === undefined) return parameters;
+  const { config: _config, ...own } = parameters;
+  return own;
+}
