@@ -44,10 +44,10 @@ def write(body: str = "pass", imports: str = "", name: str = "Mine.py") -> Path:
     return path
 
 
-def start(line: str) -> subprocess.Popen[str]:
-    """Both of its streams arrive as `stdout`."""
+def start(line: str, stderr: int = subprocess.STDOUT) -> subprocess.Popen[str]:
+    """By default, both of its streams arrive as `stdout`."""
     command = [sys.executable, "-m", "tradeswarm", *line.split()]
-    return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=stderr, text=True)
 
 
 def run(line: str, code: int = 0) -> str:

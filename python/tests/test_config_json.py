@@ -1,11 +1,13 @@
 """Freqtrade's config.json, the slots and the order of the pairs, through the commands."""
 
 import json
+import re
 from pathlib import Path
+from subprocess import DEVNULL
 
 import pandas as pd
 import pytest
-from freqtrade_files import run, write
+from freqtrade_files import run, start, write
 from notebook_parts import walk
 
 import tradeswarm
@@ -67,7 +69,12 @@ def test_the_slots_are_one_setting() -> None:
         run(f"{BACKTEST} {option}")
         assert bought() == {"BTC": 33, "ETH": 33, "SOL": 33}
     assert "are one setting" in run(f"{BACKTEST} --limit positionsMax=3 --set max_open_trades=2", code=2)
-    assert "limit: positionsMax, value: 1" in run("paper Mine.py --print-scenario")
+    with start("live Mine.py --exchange local --cash 500 --symbol BTCUSDT,ETHUSDT --print-scenario", DEVNULL) as live:
+        scenario = live.communicate()[0]
+    assert "limit: positionsMax, value: 1" in scenario
+    Path("desk.yaml").write_text(scenario.replace("positionsMax, value: 1", "positionsMax, value: 2"))
+    [confirm] = re.findall(r"--confirm=\w+", scenario)
+    assert "max_open_trades: it is not applied until" in run(f"live desk.yaml {confirm}", code=2)
 
 
 def test_a_desk_gives_its_slots_in_the_order_of_the_pairs() -> None:

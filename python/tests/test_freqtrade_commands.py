@@ -1,6 +1,7 @@
 import json
 import re
 import signal
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -44,12 +45,11 @@ def test_backtest_luck_and_stress_show_all_differences() -> None:
 
 
 def test_a_difference_ends_where_an_option_makes_up_for_it() -> None:
-    write("max_open_trades = 1; stoploss = None; minimal_roi = {60: 0.1}")
+    write("stoploss = None; minimal_roi = {60: 0.1}")
     command = f"backtest Mine.py {DATA} --data ETHUSDT.csv --no-check"
     printed = run(command)
-    assert "--limit positionsMax=1" in printed
     assert "no position has a stop" in printed
-    assert "Freqtrade" not in run(f"{command} --limit positionsMax=1 --set stoploss=-0.01")
+    assert "no position has a stop" not in run(f"{command} --set stoploss=-0.01")
     assert ",stop," in Path("runs/latest/trades.csv").read_text()
     assert "minimal_roi: a step between two closes" in run(f"{command} --interval 2h")
     assert "did you mean stake_amount?" in run(f"{command} --set stake_amont=5", code=2)
@@ -89,7 +89,7 @@ def test_live_refuses_a_member_and_a_scenarios_file_until_their_differences_are_
     refusal = run(f"live Plain.py Mine.py {LOCAL} --confirm=swarm", code=2)
     assert f"Mine.py: {NAMED}" in refusal
     assert NOTE not in refusal
-    with start(f"live Mine.py {LOCAL} --print-scenario") as printing:
+    with start(f"live Mine.py {LOCAL} --print-scenario", stderr=subprocess.DEVNULL) as printing:
         Path("desk.yaml").write_text(printing.communicate()[0])
     [confirm] = re.findall(r"--confirm=\w+", Path("desk.yaml").read_text())
     live = f"live desk.yaml {confirm} --no-dashboard"
