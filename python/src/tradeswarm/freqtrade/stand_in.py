@@ -19,7 +19,10 @@ from .refusals import absent
 
 _IS_OURS = re.compile(rb"^(?:from|import|# Written by) tradeswarm\b", re.MULTILINE)
 _QTPYLIB = "freqtrade.vendor.qtpylib.indicators"
-_PACKAGES = {"technical": "technical", "talib": "TA-Lib", "pandas_ta": "ft-pandas-ta", "pandas": "pandas"}
+_PACKAGES = {
+    **{name: name for name in ("technical", "pandas", "cachetools", "scipy")},
+    **{"talib": "TA-Lib", "pandas_ta": "ft-pandas-ta", "rapidjson": "python-rapidjson"},
+}
 """What comes with Freqtrade, so that its users have never had to install it, by the name that they import."""
 
 

@@ -1,0 +1,64 @@
+"""A Freqtrade file with callbacks, live at the local exchange from its config.json."""
+
+import json
+import re
+import signal
+from pathlib import Path
+
+import psutil
+from freqtrade_files import run, start, write
+
+LADDER = """
+    timeframe = "1s"
+    use_custom_stoploss = position_adjustment_enable = True
+
+    @informative("5s")
+    def slow(self, frame, metadata): return frame.assign(mean=frame["close"].rolling(3).mean())
+    def populate_entry_trend(self, frame, metadata): return frame.assign(enter_long=frame["mean_5s"] > 0)
+    def populate_exit_trend(self, frame, metadata): return frame
+    def custom_stoploss(self, trade, **facts): return 0.04 / trade.nr_of_successful_entries
+
+    def adjust_trade_position(self, trade, **facts):
+        closes = trade.get_custom_data("closes", 0) + 1
+        trade.set_custom_data("closes", closes)
+        print("sees", trade.id, closes, trade.nr_of_successful_entries, os.getppid())
+        return 50 if closes in (2, 9) else None
+"""
+CONFIG = """{
+    // The exchange's key must get no further.
+    "dry_run": false, "max_open_trades": 1, "stake_amount": 100, "stake_currency": "USDT",
+    "exchange": {"name": "binance", "secret": "not-for-any-run", "pair_whitelist": ["ETH/USDT", "BTC/USDT"],},
+}"""
+
+
+def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
+    write(LADDER, "import os")
+    Path("config.json").write_text(CONFIG)
+    printed, seen = "", []
+    with start("live Mine.py --config config.json --exchange local --cash 500 --confirm=Mine --no-dashboard") as live:
+        assert live.stdout is not None
+        for line in live.stdout:
+            printed += line
+            if found := re.search(r"sees (\d+) (\d+) (\d+) (\d+)", line):
+                trade, closes, entries, desk = map(int, found.groups())
+                if closes == 5 and all(each[1] != 5 for each in seen):
+                    psutil.Process(desk).kill()
+                seen.append((trade, closes, entries, desk))
+                if closes == 12:
+                    live.send_signal(signal.SIGINT)
+                    break
+        printed += live.communicate()[0]
+
+    assert len({desk for *_, desk in seen}) == 2, printed
+    assert {trade for trade, *_ in seen} == {1}
+    counts = [closes for _, closes, *_ in seen]
+    assert counts == sorted(counts)
+    assert seen[-1][1:3] == (12, 3)
+    held = re.search(r"holds \S+ ETHUSDT at LOCAL from ([\d.]+); its stop ([\d.]+) rests at the exchange", printed)
+    assert held is not None, printed
+    assert 0.01 < 1 - float(held[2]) / float(held[1]) < 0.0135
+    assert not [path for path in Path("desks").rglob("*") if path.is_file() and b"not-for-any" in path.read_bytes()]
+
+    parity = run("parity desks/Mine-live-local/results")
+    assert "epoch 2: no difference" in parity, parity
+    print(parity, json.dumps(seen))
