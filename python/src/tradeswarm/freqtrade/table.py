@@ -1,5 +1,6 @@
 """Wraps a Freqtrade file's class in a TableStrategy."""
 
+import warnings
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -19,6 +20,9 @@ from .protections import Protections
 from .settings import SETTING_PARAMETERS, Configured, number_in
 from .signals import numbers_in, populated, signals_in
 from .timeframes import interval_of
+
+# A file with hundreds of columns would print this for each of them.
+warnings.filterwarnings("ignore", "DataFrame is highly fragmented", pd.errors.PerformanceWarning)
 
 
 class FreqtradeTable(TableStrategy):
