@@ -23,7 +23,9 @@ from .trade import Order, Trade, restored_trade, time_of
 from .wallets import Wallets
 
 _STATE_CHARS_MAX = 60_000
-"""The engine keeps 65,536. Closed trades take the room that the open ones leave."""
+"""The engine keeps 65,536."""
+_CLOSED_CHARS_MAX = 24_000
+"""Of the closed trades. A desk writes its whole state into its journal at each close with a position."""
 _EXIT_REASONS = {"stop": "stop_loss", "takeProfit": "roi", "operator": "force_exit"}
 _PRICES = ("open", "high", "low", "close", "volume")
 
@@ -97,7 +99,8 @@ class FreqtradeBot(Strategy):
     def on_bars(self, bars: list[Bar]) -> None:
         self._close_ms = close_ms = bars[0].close_ms
         positions = self._positions
-        for bar in bars if positions else ():
+        # A restart plays past candles, of which a trade has seen those up to the last decision.
+        for bar in bars if positions and close_ms > self._decided_ms else ():
             if (position := positions.get(bar.market)) and position.trade.open_ms < close_ms:
                 position.see(bar)
         if self.is_warming_up:
@@ -290,7 +293,7 @@ class FreqtradeBot(Strategy):
             "locks": self._own._locks.saved(now),
             "closed": [],
         }
-        room = _STATE_CHARS_MAX - len(json.dumps(state))
+        room = min(_CLOSED_CHARS_MAX, _STATE_CHARS_MAX - len(json.dumps(state)))
         for trade in reversed(self._trades.closed):
             saved = trade.saved()
             if (room := room - len(json.dumps(saved))) < 0:

@@ -76,6 +76,9 @@ class Position:
 
     def see(self, bar: Bar) -> None:
         trade = self.trade
+        if bar.adjustment is not None:
+            trade.restate(bar.adjustment)
+            self.sent_stop = self.sent_target = math.nan
         self.last_rate = bar.close
         trade.max_rate = max(trade.max_rate, bar.high)
         trade.min_rate = min(trade.min_rate, bar.low)

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 from typing import Any, ClassVar, NoReturn
 
 from ..strategy.pipe import plain
+from ..strategy.values import Adjustment
 from .pairs import assets_of
 from .refusals import refuse
 
@@ -259,6 +260,13 @@ class Trade(metaclass=_Lists):
                 return order
         self.orders.append(fill)
         return fill
+
+    def restate(self, adjustment: Adjustment) -> None:
+        """After a split, a dividend or a roll, so that its prices can be compared with those that follow."""
+        for name in ("open_rate", "max_rate", "min_rate", "stop_loss", "initial_stop_loss"):
+            if price := getattr(self, name):
+                setattr(self, name, price * adjustment.factor + adjustment.shift)
+        self.amount *= adjustment.split
 
     def saved(self) -> dict[str, Any]:
         """As JSON. Its own data is a text, since that may hold NaN."""
