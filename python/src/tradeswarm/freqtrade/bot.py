@@ -94,7 +94,8 @@ class FreqtradeBot(Strategy):
             if pair in state["entries"]:
                 self._entries[market] = _Entry(*state["entries"][pair])
             if pair in state["open"]:
-                self._open(market, restored_trade(state["open"][pair]))
+                position = self._open(market, restored_trade(state["open"][pair]))
+                position.has_seen_close = position.trade.open_ms < self._decided_ms
 
     def on_bars(self, bars: list[Bar]) -> None:
         self._close_ms = close_ms = bars[0].close_ms

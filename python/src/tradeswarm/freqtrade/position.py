@@ -50,6 +50,7 @@ class Position:
         self.last_rate = trade.open_rate
         self.is_leaving = False
         """Whether its closing order has been sent at this close."""
+        self.has_seen_close = False
         self.sent_stop = self.sent_target = math.nan
         self._rules = rules
         self._has_moved_stop = False
@@ -76,9 +77,11 @@ class Position:
 
     def see(self, bar: Bar) -> None:
         trade = self.trade
-        if bar.adjustment is not None:
+        # A trade that has begun in this candle has its new prices already.
+        if bar.adjustment is not None and self.has_seen_close:
             trade.restate(bar.adjustment)
             self.sent_stop = self.sent_target = math.nan
+        self.has_seen_close = True
         self.last_rate = bar.close
         trade.max_rate = max(trade.max_rate, bar.high)
         trade.min_rate = min(trade.min_rate, bar.low)

@@ -89,6 +89,9 @@ class FreqtradeTable(TableStrategy):
             differences.append(
                 note(configured.hyperopt.name, "its values take the place of the file's, as in Freqtrade")
             )
+        if strategy.startup_candle_count != (warm_up := self.bars.warm_up or 0):
+            text = f"the first entry waits for the file's {warm_up} candles. To change that, edit the strategy's file"
+            differences.append(note("startup_candle_count", text))
         if self._passed_over:
             text = f"it runs because it is named like the file, and {', '.join(self._passed_over)} does not"
             differences.append(note(type(self).__name__, text))
