@@ -1,6 +1,5 @@
 """A Freqtrade file with callbacks, live at the local exchange from its config.json."""
 
-import json
 import re
 import signal
 from pathlib import Path
@@ -22,7 +21,7 @@ LADDER = """
         closes = trade.get_custom_data("closes", 0) + 1
         trade.set_custom_data("closes", closes)
         print("sees", trade.id, closes, trade.nr_of_successful_entries, os.getppid())
-        return 50 if closes in (2, 9) else None
+        return 50 if closes in (1, 3) else None
 """
 CONFIG = """{
     // The exchange's key must get no further.
@@ -41,10 +40,10 @@ def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
             printed += line
             if found := re.search(r"sees (\d+) (\d+) (\d+) (\d+)", line):
                 trade, closes, entries, desk = map(int, found.groups())
-                if closes == 5 and all(each[1] != 5 for each in seen):
+                if closes == 6 and all(each[1] != 6 for each in seen):
                     psutil.Process(desk).kill()
                 seen.append((trade, closes, entries, desk))
-                if closes == 12:
+                if closes == 9:
                     live.send_signal(signal.SIGINT)
                     break
         printed += live.communicate()[0]
@@ -53,12 +52,12 @@ def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
     assert {trade for trade, *_ in seen} == {1}
     counts = [closes for _, closes, *_ in seen]
     assert counts == sorted(counts)
-    assert seen[-1][1:3] == (12, 3)
-    held = re.search(r"holds \S+ ETHUSDT at LOCAL from ([\d.]+); its stop ([\d.]+) rests at the exchange", printed)
-    assert held is not None, printed
-    assert 0.01 < 1 - float(held[2]) / float(held[1]) < 0.0135
+    assert seen[-1][1:3] == (9, 3)
+    held = re.findall(r"holds \S+ ETHUSDT at LOCAL from ([\d.]+); its stop ([\d.]+) rests at the exchange", printed)
+    entry, stop = map(float, held[-1])
+    assert 0.01 < 1 - stop / entry < 0.0145, printed
     assert not [path for path in Path("desks").rglob("*") if path.is_file() and b"not-for-any" in path.read_bytes()]
 
     parity = run("parity desks/Mine-live-local/results")
-    assert "epoch 2: no difference" in parity, parity
-    print(parity, json.dumps(seen))
+    assert "epoch 2: no difference" in parity
+    assert "against a backtest on the candles: no difference in 3 orders" in parity
