@@ -59,5 +59,5 @@ def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
     assert not [path for path in Path("desks").rglob("*") if path.is_file() and b"not-for-any" in path.read_bytes()]
 
     parity = run("parity desks/Mine-live-local/results")
-    assert "epoch 2: no difference" in parity
+    assert "epoch 1: no difference" in parity
     assert "against a backtest on the candles: no difference in 3 orders" in parity
