@@ -1,10 +1,11 @@
 """Freqtrade's callbacks and other candles, on candles whose right trades can be worked out by hand."""
 
+import re
 from typing import Any
 
 import pandas as pd
 import pytest
-from freqtrade_files import write
+from freqtrade_files import run, write
 from notebook_parts import QUICK, walk
 
 from tradeswarm import backtest
@@ -123,10 +124,23 @@ def test_callbacks_see_only_closed_candles() -> None:
 def test_a_failing_callback_counts_as_its_default_and_a_missing_part_of_freqtrade_ends_the_run() -> None:
     result = played(f"{ENTERS_FIRST}\n    def confirm_trade_entry(self, **facts): return 1 / 0", candles(100, 100, 100))
     assert len(result.fills) == 1
-    [warning] = [each for each in sentences(result, "freqtrade") if "ZeroDivisionError" in each]
+    [warning] = sentences(result, "callbacks")
     assert warning.startswith("warning: confirm_trade_entry")
     with pytest.raises(Exception, match=r"self\.dp\.orderbook is not supported"):
         played(f"{ENTERS_FIRST}\n    def custom_exit(self, **facts): self.dp.orderbook()", candles(100, 100, 100))
+
+
+def test_buy_and_hold_leaves_out_a_pair_that_is_only_read() -> None:
+    data = {"BTCUSDT": candles(100, 100, 200), "ETHUSDT": candles(100, 100, 90)}
+    result = played(ENTERS_FIRST, data, parameters={"config": {"exchange": {"pair_whitelist": ["ETH/USDT"]}}})
+    assert re.search(r"Net return +-1.0% +-10.0%", str(result))
+
+
+def test_what_a_file_logs_as_info_is_shown() -> None:
+    candles(100, 100, 100).to_csv("BTCUSDT.csv", index_label="time")
+    body = f"{ENTERS_FIRST}\n    def order_filled(self, order, **facts): logger.info('paid %s', order.price)"
+    write(body, "import logging; logger = logging.getLogger(__name__)")
+    assert "paid 100" in run("backtest Mine.py --data BTCUSDT.csv --no-check")
 
 
 MERGES = """

@@ -222,6 +222,6 @@ def test_a_callback_that_raises_is_a_warning_with_its_count_and_first_error() ->
     body = "def confirm_trade_entry(self, current_time, **others):\n    raise ValueError(f'hour {current_time.hour}')"
     result = backtest(write(SIGNALS_BY_VOLUME + body), {"AAAUSDT": candles({2: LONG, 4: EXIT, 6: LONG})}, **QUICK)
     [finding] = [each for each in result.summary["findings"] if each["sentence"].startswith("confirm_trade_entry")]
-    assert (finding["check"], finding["severity"], len(result.fills)) == ("freqtrade", "warning", 3)
+    assert (finding["check"], finding["severity"], len(result.fills)) == ("callbacks", "warning", 3)
     assert "it failed 2 times, and then it counts as its default, as in Freqtrade." in finding["sentence"]
     assert "The first error: ValueError: hour 3 (line " in finding["sentence"]

@@ -21,7 +21,8 @@ export function whyFindings({ agent, record, parameters, fees, positionsMax }: E
   const trades = [...record.trades, ...record.openTrades].map((trade) => rowOf(trade));
   const question = { fees, trades, startMs, currency, slots: positionsMax };
   const findings = remoteOf(agent)?.columns()?.why(parameters, question) ?? [];
-  return findings.map((finding) => ({ check: FREQTRADE, ...finding }));
+  // A callback that fails is a doubt about the result, and no difference from Freqtrade.
+  return findings.map((finding) => ({ check: finding.severity === "warning" ? "callbacks" : FREQTRADE, ...finding }));
 }
 
 /** In the order of `Trade` in why/run.py. */

@@ -1,5 +1,6 @@
 """Finds a Freqtrade strategy among the names of a file."""
 
+import logging
 from pathlib import Path
 from types import ModuleType
 
@@ -20,9 +21,26 @@ def freqtrade_strategy_in(module: ModuleType, path: Path, source: Path) -> type[
         raise TypeError(f"expected one class that derives from IStrategy, or one named {path.stem}, found {names}")
     from .table import table_of
 
+    _show_logs_of(chosen[0])
     table = table_of(chosen[0], source, sorted(each.__name__ for each in leaves if each is not chosen[0]))
     if table._is_table:
         return table
     from .bot import bot_of
 
     return bot_of(table)
+
+
+class _Printer(logging.Handler):
+    """It prints, so that a check which silences `print` silences the log too."""
+
+    def emit(self, record: logging.LogRecord) -> None:
+        print(self.format(record))
+
+
+def _show_logs_of(kind: type[IStrategy]) -> None:
+    """Freqtrade shows what a strategy logs as info, and Python by default does not."""
+    for owner in kind.__mro__[: kind.__mro__.index(IStrategy)]:
+        logger = logging.getLogger(owner.__module__)
+        if not logger.hasHandlers():
+            logger.addHandler(_Printer())
+            logger.setLevel(logger.level or logging.INFO)
