@@ -110,6 +110,25 @@ def test_locks_and_protections_hold_back_entries() -> None:
         assert [hour for hour, side, *_ in fills(played(body + more, candles(*[100] * 10))) if side == "buy"] == hours
 
 
+def test_a_cooldown_holds_back_the_entry_that_would_reverse_a_position() -> None:
+    body = """
+    stoploss, stake_amount, can_short = -0.5, 1000, True
+    protections = [{"method": "CooldownPeriod", "stop_duration_candles": 1}]
+    def populate_entry_trend(self, frame, metadata):
+        return frame.assign(enter_long=frame.index == 0, enter_short=frame.index >= 2)
+    def populate_exit_trend(self, frame, metadata): return frame.assign(exit_long=frame.index == 2)
+    """
+    assert fills(played(body, candles(*[100] * 7))) == [(1, "buy", 10, 100), (3, "sell", 10, 100), (5, "sell", 10, 100)]
+
+
+def test_a_stop_is_rounded_towards_the_price() -> None:
+    body = f"""{ENTERS_FIRST}
+    stoploss = -0.0149
+    def custom_exit(self, current_profit, **facts): return current_profit > 1
+    """
+    assert fills(played(body, candles(100, 100, 98.6, 100), tick=0.1, slippage=0))[-1] == (2, "sell", 10, 98.6)
+
+
 def test_callbacks_see_only_closed_candles() -> None:
     body = f"""{ENTERS_FIRST}
     def custom_exit(self, pair, current_time, **facts):

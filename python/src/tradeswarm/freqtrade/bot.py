@@ -4,6 +4,7 @@ import json
 import math
 from collections.abc import Mapping
 from datetime import datetime
+from functools import cached_property
 from typing import Any, ClassVar, NamedTuple
 
 import numpy as np
@@ -13,6 +14,7 @@ from ..strategy.values import Bar, Fill, Market
 from ..tables.candles import Candles, MarketRows
 from .exits import slots_in_effect
 from .frames import Analysed, Frames
+from .locks import Locks
 from .pairs import is_named, pair_of
 from .position import TAG_CHARS_MAX, Position, Rules, least_stake
 from .protections import Protections
@@ -59,7 +61,6 @@ class FreqtradeBot(Strategy):
         self._positions: dict[Market, Position] = {}
         self._entries: dict[Market, _Entry] = {}
         self._rows: dict[Market, Analysed] = {}
-        self._protections: Protections | None = None
         self._has_all_candles = False
         """True in a backtest, which computes the columns once and saves no state."""
         self._fee = 0.0
@@ -70,6 +71,12 @@ class FreqtradeBot(Strategy):
         self.failures = self._caller.failures
         self.moved_stops = self._rules.moved_stops
         own.wallets = Wallets(own.config, self._trades, self._balance)
+
+    @cached_property
+    def _protections(self) -> Protections | None:
+        own = self._own
+        is_used = own.protections and own.config.get("enable_protections", True)
+        return Protections(own.protections, own.timeframe) if is_used else None
 
     @classmethod
     def _parameter_names(cls) -> list[str]:
@@ -214,7 +221,7 @@ class FreqtradeBot(Strategy):
                     trade.stop_loss = holding.stop_price
                 position.see(bar)
             position.trade.amount = amount
-            position.is_leaving = False
+            position.exit_reason = None
 
     def _enter(self, bar: Bar, now: datetime) -> None:
         own, caller, market, rate = self._own, self._caller, bar.market, bar.close
@@ -225,6 +232,8 @@ class FreqtradeBot(Strategy):
         used = len(self._entries) + sum(not each.is_leaving for each in self._positions.values())
         pair, direction, tag = self._pairs[market], "long" if side > 0 else "short", rows.enter_tag(rows.row)
         if used >= (self._slots or math.inf) or own._locks.is_pair_locked(pair, now, direction):
+            return
+        if self._is_locked_by_exits(pair, direction, now):
             return
         if not (proposed := own.wallets.proposed_stake(own.stake_amount, self._slots)):
             return
@@ -244,6 +253,18 @@ class FreqtradeBot(Strategy):
         send = self.buy if side > 0 else self.sell
         send(market, value=stake * leverage, exits=exits or None, tag=tag and tag[:TAG_CHARS_MAX])
         own.wallets.count_order(stake)
+
+    def _is_locked_by_exits(self, pair: str, direction: str, now: datetime) -> bool:
+        """Whether a protection will answer an exit that has been ordered at this close, and so precedes the entry."""
+        if self._protections is None:
+            return False
+        locks, closed, balance = Locks(self._own.timeframe), list(self._trades.closed), self._balance()
+        for position in self._positions.values():
+            if position.is_leaving:
+                closed.append(position.as_closed(self._close_ms))
+                balance += position.trade.calc_profit(position.last_rate)
+                self._protections.after_exit(closed, locks, now, balance)
+        return locks.is_pair_locked(pair, now, direction)
 
     def _leverage(self, rate: float, facts: Mapping[str, object]) -> float:
         if not self._is_futures:
@@ -270,8 +291,7 @@ class FreqtradeBot(Strategy):
         trade.exit_reason = reason
         del self._trades.open[trade.pair]
         self._trades.closed.append(trade)
-        if own.protections and own.config.get("enable_protections", True):
-            self._protections = self._protections or Protections(own.protections, own.timeframe)
+        if self._protections is not None:
             self._protections.after_exit(self._trades.closed, own._locks, own._now, self._balance())
 
     def _balance(self) -> float:

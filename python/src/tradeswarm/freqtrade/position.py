@@ -10,7 +10,7 @@ from .caller import Caller
 from .exits import ROI_OFF, loss_of, percent, roi_steps
 from .frames import Analysed
 from .interface import IStrategy
-from .trade import Trade
+from .trade import Order, Trade, restored_trade
 
 TAG_CHARS_MAX = 100
 
@@ -48,18 +48,29 @@ class Position:
         self.trade = trade
         self.market = market
         self.last_rate = trade.open_rate
-        self.is_leaving = False
-        """Whether its closing order has been sent at this close."""
         self.has_seen_close = False
+        self.exit_reason: str | None = None
+        """Set if its closing order has been sent at this close."""
         self.sent_stop = self.sent_target = math.nan
         self._rules = rules
         self._has_moved_stop = False
         self._is_adding = False
         """Whether an addition has been sent at this close."""
 
+    @property
+    def is_leaving(self) -> bool:
+        return self.exit_reason is not None
+
+    def as_closed(self, time_ms: int) -> Trade:
+        """The trade as its closing order should leave it."""
+        trade = restored_trade(self.trade.saved())
+        trade.take_fill(Order("", trade.exit_side, self.last_rate, trade.amount, None, time_ms, trade.leverage))
+        trade.exit_reason = self.exit_reason
+        return trade
+
     def set_first_stop(self) -> None:
         trade, loss = self.trade, self._rules.loss
-        trade.stop_loss = trade.initial_stop_loss = max(0.0, trade.open_rate * (1 - trade.side * loss / trade.leverage))
+        trade.stop_loss = trade.initial_stop_loss = self._stop_at(trade.open_rate, loss)
         trade.stop_loss_pct = trade.initial_stop_loss_pct = -loss
 
     def first_exits(self, rows: Analysed, now: datetime) -> Exits:
@@ -209,7 +220,7 @@ class Position:
 
     def _leave(self, reason: str) -> None:
         rules, trade = self._rules, self.trade
-        self.is_leaving = True
+        self.exit_reason = reason
         rules.engine.close(self.market, tag=reason[:TAG_CHARS_MAX])
         rules.strategy.wallets.count_order(-trade.stake_amount, trade.calc_profit(self.last_rate))
 
@@ -250,8 +261,10 @@ class Position:
         self.trade.stop_loss_pct = -abs(distance)
 
     def _stop_at(self, rate: float, distance: float) -> float:
-        """A distance is a share of the stake, so leverage brings the stop nearer."""
-        return max(0.0, rate * (1 - self.trade.side * abs(distance) / self.trade.leverage))
+        """A distance is a share of the stake, so leverage brings the stop nearer. So does Freqtrade's rounding."""
+        side, tick = self.trade.side, self.market.tick
+        ticks = rate * (1 - side * abs(distance) / self.trade.leverage) / tick
+        return max(0.0, round(side * math.ceil(side * ticks - 1e-6) * tick, 12))
 
     def _protect(self, rows: Analysed, now: datetime) -> None:
         """Hand the stop and the take-profit to the engine, where they work without this process."""
