@@ -2,7 +2,6 @@
 
 import importlib.metadata
 import json
-import os
 import subprocess
 from datetime import datetime
 from pathlib import Path
@@ -10,21 +9,34 @@ from typing import Any
 
 import pandas as pd
 import pytest
+from freqtrade_trades import FILES, REAL_PYTHON, ROOT, lay_out, our_trades, side_by_side, their_trades
 from notebook_parts import QUICK, walk
 
 from tradeswarm import backtest
 from tradeswarm.freqtrade import fates, stand_in, timeframes
 from tradeswarm.freqtrade.interface import IStrategy
-from tradeswarm.freqtrade.signals import signals_of
+from tradeswarm.freqtrade.signals import populated, signals_in
 from tradeswarm.strategy.loading import load_strategy
 
-ROOT = Path(__file__).parents[2]
-FILES = ROOT / "test/freqtrade"
 RECORDINGS = ROOT.parent / "shared/data"
-REAL_PYTHON = os.environ.get("TRADESWARM_TEST_FREQTRADE", "")
 FEE = 0.001
 STRATEGIES = ["BandRebound", "OldCross", "BothWays", "TunedClock", "SlowTrend"]
-REASONS = {"stop": "stop_loss", "takeProfit": "roi", "time": "roi", "trailingStop": "trailing_stop_loss"}
+REASONS = {
+    "stop": "stop_loss",
+    "takeProfit": "roi",
+    "time": "roi",
+    "trailingStop": "trailing_stop_loss",
+    "exit_signal": "signal",
+}
+EQUAL_SHARES = {
+    **dict.fromkeys(("HigherTrend", "FollowsLeader", "TimedExit", "StopAtLows", "SecondThoughts"), (0.99, 0.98)),
+    **dict.fromkeys(("LeveredSwing", "SizedByWallet", "AddsAndTrims", "RestsAfterLoss"), (0.99, 0.98)),
+    # Freqtrade refuses an entry at an opening if a stop later in that candle sets off a protection.
+    "Guarded": (0.9, 0.9),
+    # Freqtrade moves this stop to a candle's high, and fills it in the same candle.
+    "ChasingStop": (0.95, 0.2),
+}
+"""The least shares of Freqtrade's trades with an equal entry, and with an equal exit too."""
 
 pytestmark = pytest.mark.skipif(not REAL_PYTHON, reason="it needs Freqtrade: run .ci/run freqtrade")
 
@@ -35,14 +47,30 @@ def ask(question: str, **given: object) -> Any:
     return json.loads(subprocess.run(command, input=request, text=True, stdout=subprocess.PIPE, check=True).stdout)
 
 
+def hours_of_btc() -> pd.DataFrame:
+    [file] = (RECORDINGS / "market/candles").glob("BTCUSDT_perp_1h_*.gz")
+    rows = pd.read_csv(file, index_col=0).rename(columns={"volume_base": "volume"})
+    return rows.set_axis(pd.to_datetime(rows.index, unit="s", utc=True))
+
+
 @pytest.fixture(scope="module")
 def candles() -> pd.DataFrame:
     """Two years of BTC's hours, or a random walk without the recordings."""
+    return hours_of_btc().loc["2021":"2022"] if RECORDINGS.exists() else walk(17_520)
+
+
+def coins(*, is_futures: bool) -> dict[str, pd.DataFrame]:
+    """200 days of two coins' hours, and two earlier stretches of BTC's. The list is not in the alphabet's order."""
+    hours = 4_800
     if not RECORDINGS.exists():
-        return walk(17_520)
-    [file] = (RECORDINGS / "market/candles").glob("BTCUSDT_perp_1h_*.gz")
-    rows = pd.read_csv(file, index_col=0).rename(columns={"volume_base": "volume"})
-    return rows.set_axis(pd.to_datetime(rows.index, unit="s", utc=True)).loc["2021":"2022"]
+        return {coin: walk(hours, seed) for seed, coin in enumerate(("ORCA", "BTC", "OLD", "MID"))}
+    files = {coin: f"market/carry/{coin}USDT-{'usdm' if is_futures else 'spot'}-1h.csv.gz" for coin in ("ORCA", "BTC")}
+    found = {
+        coin: pd.read_csv(RECORDINGS / file, index_col=0, parse_dates=True)[:hours] for coin, file in files.items()
+    }
+    for coin, first in (("OLD", 9_000), ("MID", 20_000)):
+        found[coin] = hours_of_btc()[first : first + hours].set_axis(found["BTC"].index)
+    return found
 
 
 def test_the_strategies_run_here_without_freqtrade() -> None:
@@ -78,10 +106,11 @@ def test_signals_and_trades_equal_freqtrades(name: str, candles: pd.DataFrame, t
     candles.to_csv(tmp_path / "candles.csv", index_label="date")
     real = ask("backtest", name=name, candles="candles.csv", is_futures=name == "BothWays", fee=FEE)
 
-    table: Any = load_strategy(FILES / f"{name}.py")
-    strategy = table._as_written.variant({}).strategy
+    loaded: Any = load_strategy(FILES / f"{name}.py")
+    strategy = getattr(loaded, "_columns_table", loaded)._as_written.variant({}).strategy
     candles.attrs.update(symbol="BTCUSDT", base="BTC", quote="USDT")
-    flags = pd.DataFrame(signals_of(strategy, candles)).reindex(columns=list(real["signals"]), fill_value=False)
+    signals = signals_in(strategy, populated(strategy, candles, []), candles)
+    flags = pd.DataFrame(signals).reindex(columns=list(real["signals"]), fill_value=False)
     longs = flags.enter_long & ~flags.exit_long & ~flags.enter_short
     shorts = flags.enter_short & ~flags.exit_short & ~flags.enter_long
     assert ["long" if long else "short" if short else None for long, short in zip(longs, shorts, strict=True)] == real[
@@ -110,10 +139,29 @@ def test_signals_and_trades_equal_freqtrades(name: str, candles: pd.DataFrame, t
     # A few others differ where rounding to a tick decides, or where a candle reaches two exits.
     is_signal = both["reason"] == "exit_signal"
     reasons = both["exit_tag"].fillna("signal").where(is_signal, both["reason"])
-    is_same_exit = (both["exit_time"] == both["exit"]) & (both["exit_reason"].replace(REASONS) == reasons)
+    # To the engine, a stop that handlers move is a plain stop.
+    ours = both["exit_reason"].replace(REASONS).mask(is_trailed & (both["exit_reason"] == "stop"), both["reason"])
+    is_same_exit = (both["exit_time"] == both["exit"]) & (ours == reasons)
     is_same_price = (both["exit_price"] / both["price"] - 1).abs() < 1e-4
     # If the price has passed a step that began between two closes, Freqtrade takes less than the next opening.
     is_at_opening = (both["reason"] == "roi") & (both["exit_price"] == both["exit_time"].map(candles["open"]))
     is_same = is_same_exit & (is_same_price | is_at_opening)
     assert is_same[~is_trailed].mean() > 0.97
     assert not strategy.trailing_stop or is_same[is_trailed].mean() > 0.3
+
+
+@pytest.mark.parametrize("name", EQUAL_SHARES)
+def test_a_whole_backtest_makes_freqtrades_trades(name: str, tmp_path: Path) -> None:
+    """Some differ where a price only touches the ROI, or Freqtrade's rounding puts an exit outside of its candle."""
+    is_futures = name == "LeveredSwing"
+    lay_out(tmp_path, coins(is_futures=is_futures), "1h", is_futures)
+    both = side_by_side(their_trades(tmp_path, name), our_trades(tmp_path, name), "1h")
+    theirs, ours = both["pair"].count(), both["instrument"].count()
+    entries, exits = (both[column].sum() / max(theirs, ours) for column in ("is_same_entry", "is_same_exit"))
+    profits = f"{both['profit_abs'].sum():+.0f} there and {both['profit'].sum():+.0f} here"
+    print(f"{name}: {theirs} trades, {entries:.1%} equal entries, {exits:.1%} equal exits, {profits}")
+    assert theirs > 100
+    assert entries >= EQUAL_SHARES[name][0]
+    assert exits >= EQUAL_SHARES[name][1]
+    equal = both[both["is_same_exit"]]
+    assert ((equal["profit"] - equal["profit_abs"]).abs() < 0.002 * equal["max_stake_amount"]).mean() > 0.97
