@@ -6,6 +6,7 @@ import { benchSameTrades } from "./backtest/same-trades.ts";
 import { benchPython } from "./backtest/python-speed.ts";
 import { benchTables } from "./backtest/table-speed.ts";
 import { benchVectorbt } from "./backtest/vectorbt-speed.ts";
+import { benchFreqtrade } from "./backtest/freqtrade-speed.ts";
 import { benchDeskJournal } from "./desk-journal.ts";
 import { benchExchange } from "./exchange/exchange.ts";
 import { benchFeatures } from "./features.ts";
@@ -63,6 +64,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   python: ({ say }) => benchPython(say),
   tables: ({ say }) => benchTables(say),
   vectorbt: ({ say }) => benchVectorbt(say),
+  freqtrade: ({ say }) => benchFreqtrade(say),
   hftbacktest: ({ say }) => benchHftbacktest(say),
   ladder: ({ say, data }) => benchLadder(say, data),
   "long-books": ({ data }) => benchLongBooks(data),
