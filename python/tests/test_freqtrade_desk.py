@@ -33,7 +33,8 @@ CONFIG = """{
 def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
     write(LADDER, "import os")
     Path("config.json").write_text(CONFIG)
-    printed, seen = "", []
+    printed = ""
+    seen: list[tuple[int, int, int, int]] = []
     with start("live Mine.py --config config.json --exchange local --cash 500 --confirm=Mine --no-dashboard") as live:
         assert live.stdout is not None
         for line in live.stdout:
