@@ -104,6 +104,7 @@ export function tableAgent({ terms, warmUp, signalsOf }: MadeUpTable): AgentFact
     signals: (parameters, candles) => signalsOf(candles, parameters),
     weights: () => assert(false, "this table has signals") as never,
     offer: () => {},
+    why: () => [],
     computeColumns: () => assert(false, "this table has no handlers"),
     check: () => ({ lookAhead: passed, warmUp: passed, usedColumns: [] }),
   };
