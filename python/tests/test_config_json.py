@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 from pathlib import Path
 from subprocess import DEVNULL
 
@@ -24,6 +25,13 @@ ALWAYS = """
     def populate_exit_trend(self, dataframe, metadata):
         return dataframe
 """
+READS = f"""
+    def informative_pairs(self):
+        return [("{{named}}", "1h"), ("{{read}}", "1h")]
+
+    def populate_indicators(self, dataframe, metadata):
+        return dataframe.assign(other=self.dp.get_pair_dataframe("{{read}}")["close"])
+{ALWAYS}"""
 
 
 @pytest.fixture(autouse=True)
@@ -103,9 +111,9 @@ def test_futures_take_their_files_and_the_leverage_of_the_file() -> None:
 
 
 def test_a_pair_that_the_file_reads_is_loaded_and_not_traded() -> None:
-    write(f"    def informative_pairs(self):\n        return [('XRP/USDT', '1h')]{ALWAYS}")
+    write(READS.format(named="XRP/USDT", read="XRP/USDT"))
     configure(max_open_trades=4)
-    run(f"{BACKTEST} --config my.json")
+    assert "Mine on BTC/USDT, ETH/USDT, SOL/USDT, 1h bars" in run(f"{BACKTEST} --config my.json")
     assert bought().keys() == {"SOL", "ETH", "BTC"}
 
 
@@ -132,3 +140,89 @@ def test_what_cannot_run_is_refused() -> None:
     assert "dynamic pair list (VolumePairList)" in run(f"{BACKTEST} --config my.json", code=2)
     Path("own.js").write_text("export default () => ({ onBar() {} });")
     assert "written for Freqtrade, found own.js" in run("backtest own.js --config my.json", code=2)
+
+
+def test_a_listed_pair_that_the_data_lacks_is_left_out_with_a_warning() -> None:
+    configure(exchange={"pair_whitelist": ["DOT/USDT", *PAIRS]})
+    printed = run(f"{BACKTEST} --config my.json")
+    assert "warning pair_whitelist: left out, because the data has no candles for them: DOT/USDT." in printed
+    assert bought() == {"SOL": 15, "ETH": 15}
+    run("replay runs/latest")
+    result = tradeswarm.backtest("Mine.py", {"ETH/USDT": walk(200, 1)}, config=Path("my.json"), check=False)
+    assert set(result.fills["instrument"]) == {"ETH/USDT"}
+    assert "no DOT/USDT, only BTC_USDT, ETH_USDT, SOL_USDT, XRP_USDT" in run(f"{BACKTEST} --symbol DOT/USDT,BTCUSDT", 2)
+    configure(exchange={"pair_whitelist": ["DOT/USDT"]})
+    for data in ("data", "data/BTC_USDT-1h.csv"):
+        assert "--data: it has no DOT/USDT, only BTC_USDT" in run(f"backtest Mine.py --data {data} --config my.json", 2)
+
+
+def test_an_informative_pair_that_the_data_lacks_matters_only_if_it_is_read() -> None:
+    write(READS.format(named="DOT/USDT", read="XRP/USDT"))
+    configure()
+    assert "DOT" not in run(f"{BACKTEST} --config my.json")
+    configure(exchange={"pair_whitelist": ["ADA/USDT"]})
+    assert "no pair of pair_whitelist is left" in run(f"{BACKTEST} --config my.json", code=2)
+    write(READS.format(named="DOT/USDT", read="DOT/USDT"))
+    assert "for DOT/USDT" in run(f"{BACKTEST} --symbol BTCUSDT", code=2)
+
+
+def test_candles_of_the_other_trading_mode_are_refused() -> None:
+    configure(trading_mode="spot")
+    assert "holds futures candles" in run("backtest Mine.py --data data/futures --config my.json", code=2)
+    shutil.rmtree("data/futures")
+    configure(trading_mode="futures")
+    assert "trading_mode: futures, and data/SOL_USDT-1h.csv holds spot" in run(f"{BACKTEST} --config my.json", code=2)
+
+
+def test_the_exchange_of_the_file_gives_its_fee_and_its_smallest_order() -> None:
+    def fee_rate(options: str = "") -> float:
+        run(f"{BACKTEST} --config my.json {options}")
+        fill = pd.read_csv("runs/latest/fills.csv").iloc[0]
+        return round(float(fill["fee"] / fill["price"] / fill["qty"]), 4)
+
+    configure(exchange={"name": "kraken", "pair_whitelist": PAIRS})
+    assert (fee_rate(), fee_rate("--fee 0.2%")) == (0.008, 0.002)
+    configure(trading_mode="futures")
+    assert fee_rate() == 0.0005
+    configure(stake_amount=3)
+    run(f"{BACKTEST} --config my.json")
+    assert bought() == {}
+
+
+def test_without_data_the_folder_of_freqtrade_is_read() -> None:
+    line = "backtest Mine.py --no-check --config my.json"
+    configure()
+    run(f"{line} --to 2021-01-10")
+    assert "sample:pattern" in Path("runs/latest/backtest.json").read_text()
+    configure(datadir="none")
+    assert "the datadir of my.json does not exist" in run(line, code=2)
+    configure(datadir="data")
+    assert "data has spot markets and futures" in run(line)
+    shutil.copytree("data", "user_data/data/binance")
+    configure(trading_mode="futures", exchange={"name": "binance"})
+    assert "Mine on BTC_USDT_USDT, ETH_USDT_USDT" in run(line)
+
+
+def test_slots_that_the_alphabet_has_given_are_named() -> None:
+    by_alphabet = "at 1 close, more pairs had a signal than there were free slots, and the alphabet chose"
+    assert by_alphabet in run(f"{BACKTEST} --set max_open_trades=2")
+    assert "alphabet" not in run(f"{BACKTEST} --set max_open_trades=2 --symbol XRPUSDT,ETHUSDT,BTCUSDT")
+    write(f"    stoploss = -0.9\n    def confirm_trade_entry(self, pair, **_):\n        return bool(pair){ALWAYS}")
+    assert by_alphabet in run(f"{BACKTEST} --set max_open_trades=2")
+
+
+def test_another_class_of_the_file_is_chosen_by_a_file_that_imports_it() -> None:
+    Path("Mine.py").rename("both.py")
+    way = "a file Base.py with the one line: from both import Base"
+    assert f"it is the last heir, and Base does not. To run Base, give {way}" in run(BACKTEST.replace("Mine", "both"))
+    configure(strategy="Base")
+    refusal = run("paper both.py --config my.json --exchange local", code=2)
+    assert "has strategy: Base, and both.py runs Mine" in refusal
+    assert way in refusal
+    Path("Base.py").write_text("from both import Base")
+    run("backtest Base.py --data data --no-check --config my.json")
+    assert "below" in set(pd.read_csv("runs/latest/fills.csv")["tag"])
+
+
+def test_leverage_that_the_file_does_not_ask_for_is_named() -> None:
+    assert "--leverage: the file asks for no leverage" in run("backtest Mine.py --data data/futures --leverage 5")

@@ -30,6 +30,8 @@ test.each([
   [["calibrat"], /Did you mean calibrate\?/],
   [["backtest", "a.ts", "--data", "a.csv", "--almgre", "1"], /Did you mean --almgren\?/],
   [["backtest", "a.ts", "--data", "a.csv", "--help-al"], /Did you mean --help-all\?/],
+  [["backtest", "a.py", "--timerange=20240101-"], /'--timerange=20240101-'\n\(Did you mean --from and --to\?\)\n$/],
+  [["status", "--timerange", "20240101-"], /^error: unknown option '--timerange'\n$/],
   [[], /^Examples:\n/],
   [["run"], /^error: missing required argument 'scenario'\nFor example: tradeswarm run dip\.ts\n$/],
   [["run", "s.yaml", "--sede", "3"], /^error: unknown option '--sede'\n\(Did you mean --seed\?\)\n$/],

@@ -8,6 +8,17 @@ import { prepareProcess } from "./shell/prepare-process.ts";
 import { reportError, withoutPasswords } from "./shell/report-error.ts";
 import { warnOfRepeatedOptions } from "./shell/repeated-options.ts";
 
+/** Freqtrade's options, and what is written for them here. They are spelt too differently for commander's suggestions. */
+const OWN_OPTIONS = new Map([
+  ["--timerange", "--from and --to"],
+  ["--timeframe", "--interval"],
+  ["--datadir", "--data"],
+  ["--pairs", "--symbol"],
+  ["--dry-run-wallet", "--cash"],
+  ["--stake-amount", "--set stake_amount=AMOUNT"],
+  ["--max-open-trades", "--set max_open_trades=COUNT"],
+]);
+
 /** Runs one command line. @returns the exit code */
 export async function main(args: readonly string[]): Promise<number> {
   prepareProcess();
@@ -21,11 +32,12 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
     ? new (await import("./shell/staging.ts")).Staging()
     : undefined;
   using shown = new DisposableStack();
+  const explained = (error: string): string => withOwnOption(withExample(error, args), program, args[0]);
   const root = new Command()
-    .configureOutput({ outputError: (text, write) => write(withoutPasswords(withExample(text, args), args)) })
+    .configureOutput({ outputError: (text, write) => write(withoutPasswords(explained(text), args)) })
     .hook("preAction", (_program, action) => void shown.use(statusOf(action)))
     .hook("preAction", (_program, action) => staging?.prepare(action));
-  const program = createProgram((code) => {
+  const program: Command = createProgram((code) => {
     exitCode = code;
   }, root);
   useHelp(program, { examples: EXAMPLES, isLong: args.includes(HELP_ALL) });
@@ -49,6 +61,15 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
 function report(error: unknown, args: readonly string[]): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
   return reportError(error, args);
+}
+
+/** Suggests the command's own option for one of Freqtrade's. */
+function withOwnOption(error: string, program: Command, name: string): string {
+  const [line = "", option = ""] = /^error: unknown option '(--[\w-]+).*\n/.exec(error) ?? [];
+  const own = OWN_OPTIONS.get(option);
+  const options = program.commands.find((command) => command.name() === name)?.options ?? [];
+  const hasOwn = own !== undefined && options.some(({ long }) => long === own.split(" ")[0]);
+  return hasOwn ? `${line}(Did you mean ${own}?)\n` : error;
 }
 
 /** Where an argument or an option's value is lacking or too much, adds the command's first example that has it right. */

@@ -15,6 +15,8 @@ export interface ConfigParameter {
   readonly not_applied?: readonly string[];
   /** A config.json in the working folder that the command was not given. */
   readonly unread_file?: string;
+  /** The pairs of the pair list that a backtest's data lacks. */
+  readonly missing_pairs?: readonly string[];
 }
 
 export function configIn(parameters: unknown): ConfigParameter {
@@ -30,6 +32,28 @@ export function pairListIn(parameters: unknown): readonly string[] | undefined {
 /** Counted from 1. @returns 0 for a symbol that no pair list names */
 export function placeInPairList(parameters: unknown, symbol: string): number {
   return (pairListIn(parameters) ?? []).findIndex((pair) => pairKey(pair) === pairKey(symbol)) + 1;
+}
+
+/** Leaves out the markets that a Freqtrade file only reads, which are those outside of its pair list. */
+export function withoutReadPairs<Market>(
+  markets: readonly Market[],
+  parameters: unknown,
+  symbolOf: (market: Market) => string,
+): readonly Market[] {
+  const listed = markets.filter((market) => placeInPairList(parameters, symbolOf(market)) > 0);
+  return listed.length > 0 ? listed : markets;
+}
+
+/** The exchange of a Freqtrade file's run, as `--exchange` names it. */
+export function exchangeIn(parameters: unknown): string | undefined {
+  const config = configIn(parameters);
+  return config.max_leverage === undefined ? undefined : exchangeNamed(config.exchange?.name, config["trading_mode"]);
+}
+
+/** Takes `exchange.name` and `trading_mode` of a config.json, and gives the value of `--exchange`. */
+export function exchangeNamed(name: string | undefined, tradingMode: unknown): string | undefined {
+  if (name === "binanceusdm" || (name === "binance" && tradingMode === "futures")) return "binance-usdm";
+  return name !== undefined && tradingMode === "futures" ? `${name}-perp` : name;
 }
 
 /** The parameters for a list that people read. Another strategy's own parameter `config` stays in it. */

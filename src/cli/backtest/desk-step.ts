@@ -44,7 +44,7 @@ export function stepToDesk(files: readonly string[], trial: Trial): string | und
 
   const usesOldNames = listsSymbols !== "none" || trial.namesExchanges === true;
   if (paper.isRenamed && usesOldNames) return undefined;
-  // A Freqtrade file only reads its other markets.
+  // The order of a Freqtrade file's pairs decides which of them get its slots.
   const traded = pairListIn(settings.parameters);
   const chosen = traded && { symbol: [traded.join(",")] };
   return nextStep(["paper", ...files, ...argsOf({ ...plan, ...paper.plan, ...chosen }, "paper")]);

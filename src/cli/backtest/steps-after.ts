@@ -1,4 +1,5 @@
 // The step from a backtest to a desk.
+import { exchangeIn, withoutReadPairs } from "../../agents/strategy/config-parameter.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import type { TestedMarket } from "./paper-venues.ts";
@@ -31,7 +32,7 @@ export function stepToPaper(named: readonly string[], tested: Tested, options: B
   const interval = options.interval ?? ofData;
   const listing = declared.filter((bars) => bars?.symbols !== undefined).length;
   return stepToDesk(named, {
-    markets: testedMarkets(tested, options),
+    markets: withoutReadPairs(testedMarkets(tested, options), settings.parameters, ({ symbol }) => symbol),
     settings,
     plan: { ...carriedPlan(options), interval },
     areCoins: record.instruments.every(({ kind }) => kind === "coin" || kind === "future"),
@@ -43,7 +44,7 @@ export function stepToPaper(named: readonly string[], tested: Tested, options: B
 
 function testedMarkets({ record, inputs, settings }: Tested, options: BacktestFlags): TestedMarket[] {
   const recordedAt = inputs.book !== undefined && isKnownExchange(inputs.book.venue) ? inputs.book.venue : undefined;
-  const source = recordedAt ?? downloadOf(options.data[0])?.venue;
+  const source = exchangeIn(settings.parameters) ?? recordedAt ?? downloadOf(options.data[0])?.venue;
   // On a spot exchange's own book, a sale without coins calls for --holds rather than for another market.
   const needsShorts = recordedAt === undefined && record.trades.some(({ side }) => side === "short");
   return [inputs.bars, ...inputs.others].flatMap((bars) => {

@@ -26,5 +26,6 @@ export async function strategyRequest(file: string, given: BacktestFlags): Promi
   const { run, code } = opened;
   const request = await requestOfFlags(file, { ...flags, symbol: run?.symbols ?? flags.symbol });
   const settings = { ...request.settings, ...(run && { parameters: run.parameters }) };
-  return { ...request, code, settings, settingsFor: (inputs) => opened.settingsOnData(settings, inputs) };
+  const sources = opened.withOptionalPairs(request.sources);
+  return { ...request, sources, code, settings, settingsFor: (inputs) => opened.settingsOnData(settings, inputs) };
 }

@@ -98,7 +98,7 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
       throw new UserError("--measure is for a scenario: a strategy's variants are ranked by --objective");
     const { sweepCommand } = await import("./sweep-command.ts");
     const { seeds = 1 } = command.opts<Partial<SweepCommandOptions>>();
-    const options = withDefaultData(command.opts<SweepCommandOptions>());
+    const options = await withDefaultData(command.opts<SweepCommandOptions>());
     const search = command.getOptionValueSource("search") === "default" ? undefined : options.search;
     exitWith(await sweepCommand(files, { ...options, seeds, search }, args));
   });

@@ -49,7 +49,12 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
         );
       const { candleStressCommand } = await import("../backtest/candle-stress-command.ts");
       return exitWith(
-        await candleStressCommand(file, asBacktestFlags(withDefaultData(flags)), command.parent?.args ?? [], files),
+        await candleStressCommand(
+          file,
+          asBacktestFlags(await withDefaultData(flags)),
+          command.parent?.args ?? [],
+          files,
+        ),
       );
     }
     const foreign = dataOnly.find((option) => isGiven(option.attributeName()));

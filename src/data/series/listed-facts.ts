@@ -37,9 +37,15 @@ export function listedAt(exchange: string | undefined): ListedTerms | undefined 
   return { exchange, isPerpetual: kindOfName(exchange) === "contract" };
 }
 
+/** What a file holds, if Freqtrade has named it. */
+export function tradingModeOfFile(path: string): "spot" | "futures" | undefined {
+  if (!FREQTRADE_NAME.test(basename(path))) return undefined;
+  return basename(path).includes("-futures.") ? "futures" : "spot";
+}
+
 /** Freqtrade keeps a folder for each exchange, with its perpetuals in `futures`. */
 function freqtradeExchangeOf(path: string, isPerpetual: boolean): string | undefined {
-  if (!FREQTRADE_NAME.test(basename(path))) return undefined;
+  if (tradingModeOfFile(path) === undefined) return undefined;
   const folder = basename(dirname(resolve(path)).replace(/[/\\]futures$/, ""));
   if (!isKnownExchange(folder)) return undefined;
   return isPerpetual ? `${folder}-${folder === "binance" ? "usdm" : "perp"}` : folder;

@@ -51,10 +51,13 @@ const SETTINGS = z.object({
   trading_mode: z.enum(["spot", "futures"]),
   margin_mode: z.enum(["", "isolated", "cross"]),
   enable_protections: flag,
+  user_data_dir: z.string(),
 });
 
 /** What stands for options. */
 const OF_RUN = z.object({
+  strategy: z.string().regex(/^[\p{L}\d_]+$/u, "expected the name of a class"),
+  datadir: z.string(),
   dry_run: flag,
   dry_run_wallet: z.union([positive, z.record(z.string(), z.number())], "expected an amount above 0"),
   fee: z.number().min(0).max(0.1),

@@ -1,9 +1,11 @@
 // What a config.json means for the options of a command. An option that is given wins.
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import { type ConfigFile, timeframeMsOf } from "./config-file.ts";
-import type { ConfigParameter } from "../../agents/strategy/config-parameter.ts";
+import { type ConfigParameter, exchangeNamed } from "../../agents/strategy/config-parameter.ts";
 
 const STATIC_LIST = "StaticPairList";
 const PLAIN_PAIR = /^[\p{L}\d]+\/[\p{L}\d]+(?::[\p{L}\d]+)?$/u;
@@ -16,7 +18,10 @@ export interface Fillable {
 }
 
 export interface Filled extends Fillable {
+  readonly file: ConfigFile;
   readonly config: ConfigParameter;
+  /** Whether the symbols are those of its pair list. */
+  readonly listsPairs: boolean;
   /** Why the pairs of the file cannot be traded. */
   readonly refusals: readonly string[];
 }
@@ -36,7 +41,9 @@ export function filledBy(file: ConfigFile, given: Fillable): Filled {
   };
   const symbols = given.symbols ?? listedPairs(file);
   return {
+    file,
     config,
+    listsPairs: given.symbols === undefined && symbols !== undefined,
     symbols: symbols?.map((symbol) => inTradingMode(symbol, file)),
     intervalMs: given.intervalMs ?? timeframeMsOf(timeframe ?? ""),
     cash: given.cash ?? walletOf(file) ?? capital,
@@ -46,9 +53,20 @@ export function filledBy(file: ConfigFile, given: Fillable): Filled {
 
 /** As `--exchange` names it. */
 export function exchangeOf({ exchange, settings }: ConfigFile): string | undefined {
+  return exchangeNamed(exchange?.name, settings.trading_mode);
+}
+
+/** Where Freqtrade keeps the candles for this file. @returns undefined if there is no such folder @throws {UserError} */
+export function dataFolderOf({ path, datadir, exchange, settings }: ConfigFile): string | undefined {
+  if (datadir !== undefined && !existsSync(datadir))
+    throw new UserError(`--config: the datadir of ${path} does not exist: give the folder of candles with --data`);
   const name = exchange?.name;
-  if (name === "binanceusdm" || (name === "binance" && settings.trading_mode === "futures")) return "binance-usdm";
-  return name !== undefined && settings.trading_mode === "futures" ? `${name}-perp` : name;
+  const homes = [settings.user_data_dir ?? "user_data", dirname(path)];
+  const usual = name === undefined ? [] : homes.map((home) => join(home, "data", name));
+  const folder = datadir ?? usual.find((each) => existsSync(each) && readdirSync(each).length > 0);
+  if (folder === undefined) return undefined;
+  const futures = join(folder, "futures");
+  return settings.trading_mode === "futures" && existsSync(futures) ? futures : folder;
 }
 
 /** @throws {UserError} if Freqtrade would risk no real money with this file */

@@ -1,4 +1,5 @@
 // Settles the parameters, symbols and leverage of a Freqtrade file's run, alike for a backtest and for a desk.
+import { parse } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
@@ -35,11 +36,15 @@ interface RunMarket {
   readonly isFutures: boolean | undefined;
   /** That of `--leverage`. */
   readonly leverage: number | undefined;
+  /** The traded pairs that a backtest's data lacks. */
+  readonly missingPairs?: readonly string[];
 }
 
 export interface FreqtradeRun {
   /** The traded pairs, and then those that the file only reads. */
   readonly symbols: readonly string[] | undefined;
+  /** Those of the symbols that it only reads. */
+  readonly readPairs: readonly string[];
   /** Those that the options set. */
   readonly parameters: Parameters;
   /** A backtest knows its market only once it has read those symbols. */
@@ -72,16 +77,17 @@ export async function freqtradeRunOf(
   if (filled?.refusals.length) throw new UserError(filled.refusals.join("\n"));
 
   const own = withSlots(asked);
-  const base = configOf(asked);
-  const parametersOf = ({ isFutures, leverage = 1 }: RunMarket): Parameters => {
+  const parametersOf = ({ isFutures, leverage = 1, missingPairs = [] }: RunMarket): Parameters => {
     const mode = isFutures === undefined ? {} : { trading_mode: isFutures ? "futures" : "spot" };
-    return { ...own, config: { ...base, ...mode, max_leverage: leverage } };
+    return { ...own, config: { ...configOf(asked, missingPairs), ...mode, max_leverage: leverage } };
   };
-  const { otherPairs = [] } =
+  const { name, otherPairs = [] } =
     freqtradeFileOf(create, parametersOf({ isFutures: undefined, leverage: undefined })) ?? {};
+  checkClass(asked, name);
   const read = otherPairs.filter((pair) => symbols?.every((symbol) => pairKey(symbol) !== pairKey(pair)));
   return {
     symbols: symbols && [...symbols, ...read],
+    readPairs: read,
     parameters: own,
     inMarket: (market) => {
       const wanted = market.isFutures === true ? freqtradeFileOf(create, parametersOf(market))?.leverage : undefined;
@@ -91,12 +97,23 @@ export async function freqtradeRunOf(
   };
 }
 
-function configOf({ parameters, symbols, filled }: AskedRun): ConfigParameter {
+/** @param running the name of the class that was loaded @throws {UserError} if config.json names another */
+function checkClass({ file, filled }: AskedRun, running: string | undefined): void {
+  const named = filled?.file.strategy;
+  if (named === undefined || named === running) return;
+  throw new UserError(
+    `--config: ${filled?.file.path} has strategy: ${named}, and ${file} runs ${running}: remove that key, or give the file of ${named}. If that is this file too, give a file ${named}.py with the one line: from ${parse(file).name} import ${named}`,
+  );
+}
+
+function configOf({ parameters, symbols, filled }: AskedRun, missingPairs: readonly string[]): ConfigParameter {
+  const pairs = symbols?.filter((symbol) => !missingPairs.includes(symbol));
   const config = { ...filled?.config, ...configIn(parameters) };
   const unread = filled === undefined ? USUAL_FILES.find((path) => isFile(path)) : undefined;
   return {
     ...config,
-    ...(symbols !== undefined && { exchange: { ...config.exchange, pair_whitelist: symbols } }),
+    ...(pairs !== undefined && { exchange: { ...config.exchange, pair_whitelist: pairs } }),
+    ...(missingPairs.length > 0 && { missing_pairs: missingPairs }),
     ...(unread !== undefined && { unread_file: unread }),
   };
 }

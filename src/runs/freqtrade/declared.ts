@@ -8,6 +8,8 @@ import { configIn } from "../../agents/strategy/config-parameter.ts";
 export const FREQTRADE = "freqtrade";
 
 export interface FreqtradeFile {
+  /** That of the class which runs. */
+  readonly name: string;
   /** Its `timeframe`, as `bars` spells it. */
   readonly interval?: string | null;
   /** How many positions it may have at once; null for any number. */
@@ -61,13 +63,22 @@ export function freqtradeFileOf(
   if (remote?.loaded().isFreqtrade !== true) return undefined;
   const declared = remote.columns()?.made(parameters).declared;
   const { freqtrade } = declared as { readonly freqtrade: FreqtradeFile };
-  return { ...freqtrade, differences: [...freqtrade.differences, ...configDifferences(parameters)] };
+  return { ...freqtrade, differences: [...freqtrade.differences, ...configDifferences(freqtrade, parameters)] };
 }
 
-/** What a run does not take from config.json. */
-function configDifferences(parameters: unknown): Difference[] {
-  const { not_applied: keys, unread_file: unread } = configIn(parameters);
+/** What a run does not take from config.json and the options. */
+function configDifferences({ leverage }: FreqtradeFile, parameters: unknown): Difference[] {
+  const config = configIn(parameters);
+  const { not_applied: keys, unread_file: unread, missing_pairs: missing, max_leverage: allowed = 1 } = config;
   const differences: Difference[] = [];
+  if (missing !== undefined) {
+    const text = `left out, because the data has no candles for them: ${missing.join(", ")}`;
+    differences.push({ setting: "pair_whitelist", text, changesTrades: true });
+  }
+  if (allowed > 1 && leverage === 1) {
+    const text = `the file asks for no leverage, so each position is worth its stake. To use it, add the method def leverage(self, *args, **kwargs): return ${allowed}`;
+    differences.push({ setting: "--leverage", text, changesTrades: false });
+  }
   if (unread !== undefined) {
     const text = `it is not read, although it may override the strategy's settings. Add --config ${unread}`;
     differences.push({ setting: unread, text, changesTrades: true });

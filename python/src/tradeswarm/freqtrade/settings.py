@@ -122,8 +122,9 @@ def slots_of(strategy: IStrategy) -> int | None:
 
 def _config_of(kind: type[IStrategy], given: Mapping[str, Any], markets: Markets) -> Config:
     config = Config({key: getattr(kind, key) for key in OVERRIDDEN_BY_CONFIG if hasattr(kind, key)})
-    config.update(tradable_balance_ratio=TRADABLE_SHARE, user_data_dir=Path("user_data"), max_leverage=1.0)
+    config.update(tradable_balance_ratio=TRADABLE_SHARE, max_leverage=1.0)
     config.update(copy.deepcopy(dict(given)), strategy=kind.__name__, runmode=RunMode.BACKTEST, dry_run=True)
+    config["user_data_dir"] = Path(given.get("user_data_dir", "user_data"))
     is_futures = given.get("trading_mode", "futures" if kind.can_short else "spot") == "futures"
     mode = "futures" if is_futures else "spot"
     config.update(trading_mode=TradingMode(mode), candle_type_def=CandleType(mode))

@@ -29,7 +29,8 @@ class FreqtradeTable(TableStrategy):
     _as_written: ClassVar[Configured]
     _is_table: ClassVar[bool]
     """False if it only makes the columns of a file with callbacks."""
-    _passed_over: ClassVar[list[str]]
+    _passed_over: ClassVar[str]
+    """Why the file's other strategies do not run. Empty if it has none."""
     _refuses_near_misses = False
     _history_setting = "startup_candle_count"
     _time_zone = "UTC"
@@ -93,8 +94,7 @@ class FreqtradeTable(TableStrategy):
             text = f"the first entry waits for the file's {warm_up} candles. To change that, edit the strategy's file"
             differences.append(note("startup_candle_count", text))
         if self._passed_over:
-            text = f"it runs because it is named like the file, and {', '.join(self._passed_over)} does not"
-            differences.append(note(type(self).__name__, text))
+            differences.append(note(type(self).__name__, self._passed_over))
         parameters = [
             # Hyperopt leaves the space of protections out by default.
             {"name": name, "values": each.searched(), "isSearched": bool(each.optimize) and space != "protection"}
@@ -107,11 +107,13 @@ class FreqtradeTable(TableStrategy):
             "leverage": leverage_of(strategy),
         }
         facts = {"interval": self.bars.interval, "canShort": bool(strategy.can_short), **needs}
-        return {"freqtrade": {**facts, "parameters": parameters, "differences": differences}}
+        return {
+            "freqtrade": {"name": type(self).__name__, **facts, "parameters": parameters, "differences": differences}
+        }
 
 
-def table_of(kind: type[IStrategy], source: Path, passed_over: list[str]) -> type[FreqtradeTable]:
-    """Takes the class, the file that was read, and the names of its other strategies."""
+def table_of(kind: type[IStrategy], source: Path, passed_over: str) -> type[FreqtradeTable]:
+    """Takes the class, the file that was read, and why its other strategies do not run."""
     if obstacles := obstacles_in(kind):
         refuse_obstacles(kind, [*obstacles, *obstacles_under_settings(object.__new__(kind))])
     check_methods(kind)

@@ -1,6 +1,6 @@
 """Answers the request that follows the backtest of a Freqtrade file."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from statistics import median
 from typing import Any
 
@@ -15,7 +15,7 @@ from .fills import fill_sentences, funding_sentences, gains_by_moved_stops, gain
 from .history import history_sentences
 from .rules import ExitRules
 from .run import Flags, Pair, Run, Trade, counted
-from .slots import slot_sentences
+from .slots import order_sentences, slot_sentences
 
 
 def findings_of(
@@ -44,9 +44,12 @@ def findings_of(
     gains = gains_by_rules(run, rules) if bot is None or _exits_by_settings(bot) else {}
     if bot is not None:
         gains["moved"] = list(gains_by_moved_stops(run, rules, bot.moved_stops))
+    given: Mapping[str, Any] = table.parameters
+    has_pair_list = "pair_whitelist" in given.get("config", {}).get("exchange", {})
     notes = [
         *fill_sentences(run, gains),
         *slot_sentences(run, rules),
+        *(() if has_pair_list else order_sentences(run)),
         *history_sentences(run, int(strategy.startup_candle_count)),
         *funding_sentences(run),
     ]

@@ -34,6 +34,24 @@ def slot_sentences(run: Run, rules: ExitRules) -> Iterator[str]:
     )
 
 
+def order_sentences(run: Run) -> Iterator[str]:
+    """For a run without a pair list."""
+    if run.slots >= len(run.pairs) or not run.trades:
+        return
+    held = {(id(each.pair), row) for each in run.trades for row in range(each.entry_row, each.exit_row + 1)}
+    contests = sum(
+        any(each.ours is not None for each in signals)
+        and any((id(each.pair), each.row) not in held for each in signals)
+        for signals in _signals_by_time(run).values()
+    )
+    if contests > 0:
+        yield (
+            f"pair_whitelist: at {counted(contests, 'close')}, more pairs had a signal than there were free slots, and"
+            " the alphabet chose among them. Freqtrade goes by the order of its pair list: give that with --config or"
+            " --symbol."
+        )
+
+
 def _replayed(run: Run, rules: ExitRules) -> tuple[list[Trade], int]:
     """The trades under Freqtrade's rule for slots, and how many have reused one. Those that we made end as ours did."""
     trades: list[Trade] = []
