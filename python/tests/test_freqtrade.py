@@ -1,6 +1,7 @@
 import json
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import numpy as np
@@ -43,7 +44,7 @@ def signals(table: Any, **parameters: object) -> pd.DataFrame:
     names = {"symbol": "BTCUSDT", "base": "BTC", "quote": "USDT"}
     candles.attrs.update(names.items())
     instance = made(table, **parameters)
-    instance._surroundings = ([MarketRows(names, [], np.zeros((1, 0)))], False)
+    instance._surroundings = ([MarketRows(names, [], np.zeros((1, 0)))], SimpleNamespace(first_row=0, startup_rows=0))
     return pd.DataFrame(instance.signals(candles))
 
 

@@ -118,7 +118,6 @@ def test_a_drawdown_locks_all_pairs(mode: str, drawdown: float) -> None:
     ("setting", "message"),
     [
         ({"method": "Cooldown"}, "protections[0].method: expected one of CooldownPeriod"),
-        ({"stop_duraton": 5}, "protections[0].stop_duraton: no protection has this field"),
         ({"trade_limit": "many"}, "protections[0].trade_limit: expected a number, found 'many'"),
         ({"unlock_at": "noon"}, "protections[0].unlock_at: expected a time"),
         ({"calculation_mode": "cash"}, "protections[0].calculation_mode: expected"),

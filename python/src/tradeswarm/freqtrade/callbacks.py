@@ -2,6 +2,7 @@
 
 import dis
 from collections.abc import Iterator
+from contextlib import suppress
 from types import CodeType, FunctionType
 
 from .fates import BOT_METHODS, CALLBACKS, FREQAI_METHODS, LIMIT_CALLBACKS, OWN_STOPLOSS, Argument
@@ -43,7 +44,10 @@ def obstacles_under_settings(strategy: IStrategy) -> list[str]:
     limited = [side for side in ("entry", "exit") if order_type_of(strategy, side) != "market"]
     names = [name for name in working_callbacks(kind) if set(LIMIT_CALLBACKS.get(name, ())) & set(limited)]
     if names:
-        found.append(f"{', '.join(names)}: callbacks of limit orders, where all orders here trade at the market")
+        found.append(
+            f"{', '.join(names)}: callbacks of limit orders, where all orders here trade at the market. To run without"
+            ' them, set entry and exit to "market" in order_types, in the file or in config.json'
+        )
     own = getattr(strategy, "timeframe", None)
     if own and (
         others := {each.timeframe for _, each in informatives_of(kind) if not is_multiple(each.timeframe, own)}
@@ -85,10 +89,22 @@ def overrides(kind: type[IStrategy], name: str) -> bool:
 
 
 def names_in(kind: type[IStrategy], left_out: str = "") -> set[str]:
-    """The attributes, globals and texts that the file's methods mention."""
+    """The attributes, globals and texts that the file's methods mention, also through functions of their module."""
     owners = [owner for owner in kind.__mro__ if owner is not IStrategy]
-    methods = [member for owner in owners for name, member in vars(owner).items() if name != left_out]
-    return {name for method in methods if isinstance(method, FunctionType) for name in _names_of(method.__code__)}
+    members = [member for owner in owners for name, member in vars(owner).items() if name != left_out]
+    names: set[str] = set()
+    seen: set[FunctionType] = set()
+    while members:
+        member = members.pop()
+        if isinstance(member, staticmethod | classmethod):
+            members.append(member.__func__)
+        elif isinstance(member, property):
+            members.append(member.fget)
+        elif isinstance(member, FunctionType) and member not in seen:
+            seen.add(member)
+            names |= (own := set(_names_of(member.__code__)))
+            members += _functions_behind(member, own)
+    return names
 
 
 def working_callbacks(kind: type[IStrategy]) -> list[str]:
@@ -109,6 +125,18 @@ def is_fixed(method: object) -> bool:
         for name in (step.argval if isinstance(step.argval, tuple) else (step.argval,))
     }
     return read <= {"self", "max_leverage", "proposed_leverage"} and "dp" not in code.co_names
+
+
+def _functions_behind(function: FunctionType, names: set[str]) -> Iterator[object]:
+    """What it wraps as a decorator, and the functions of its own module among these names."""
+    for cell in function.__closure__ or ():
+        # A variable that has not been given a value raises.
+        with suppress(ValueError):
+            yield cell.cell_contents
+    for name in names:
+        member = function.__globals__.get(name)
+        if isinstance(member, FunctionType) and member.__globals__ is function.__globals__:
+            yield member
 
 
 def _names_of(code: CodeType) -> Iterator[str]:

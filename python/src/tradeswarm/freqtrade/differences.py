@@ -9,6 +9,7 @@ from .exits import ROI_OFF, exits_of, loss_of, percent, roi_steps, rules_beyond_
 from .fates import CALLBACKS
 from .interface import IStrategy
 from .needs import leverage_of
+from .protections import unknown_fields
 from .settings import slots_of
 
 Difference = dict[str, Any]
@@ -100,6 +101,8 @@ def _of_callbacks(strategy: IStrategy) -> Iterator[Difference]:
         yield note(
             "protections", "they apply in every mode, and in Freqtrade's backtest only with --enable-protections"
         )
+    for place in unknown_fields(strategy.protections or ()):
+        yield note(place, "no protection has this field, so it changes nothing, as in Freqtrade")
     if strategy.config["trading_mode"] == "futures" and (leverage := leverage_of(strategy)) > 1:
         yield note("margin_mode", "all positions share the account's margin, so none is liquidated by itself")
         if (allowed := strategy.config["max_leverage"]) < leverage:

@@ -93,6 +93,8 @@ class Position:
             trade.restate(bar.adjustment)
             self.sent_stop = self.sent_target = math.nan
         self.has_seen_close = True
+        if bar.funding_paid:
+            trade.pay_funding(bar)
         self.last_rate = bar.close
         trade.max_rate = max(trade.max_rate, bar.high)
         trade.min_rate = min(trade.min_rate, bar.low)

@@ -72,6 +72,8 @@ class Configured:
                 vars(strategy)[name] = given[name]
                 if isinstance(getattr(kind, name, None), property) and name != "max_open_trades":
                     raise TypeError(f"{name}: {kind.__name__} computes it in a property, so it cannot be set")
+            if strategy.max_open_trades == -1:
+                _override(strategy, "max_open_trades", math.inf)
             config.update({key: getattr(strategy, key) for key in OVERRIDDEN_BY_CONFIG if hasattr(strategy, key)})
             strategy.dp, strategy.wallets = DataProvider(config), self.idle_wallets
             strategy._locks = Locks(getattr(strategy, "timeframe", None) or "1m")

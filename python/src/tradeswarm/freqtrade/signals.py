@@ -1,13 +1,13 @@
 """Takes candles through a Freqtrade strategy's three methods, and reads their columns as Freqtrade does."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
-from ..tables.candles import MarketRows
+from ..tables.candles import MarketRows, Numbers
 from .frames import Frames, openings
 from .informative import with_informatives
 from .interface import IStrategy
@@ -15,6 +15,7 @@ from .pairs import pair_of
 from .refusals import refusals_kept
 from .timeframes import timeframe_of, timeframe_to_seconds
 
+PRICE_COLUMNS = ("open", "high", "low", "close")
 _FLAGS = ("enter_long", "exit_long", "enter_short", "exit_short")
 _TAGS = ("enter_tag", "exit_tag")
 _OLD_NAMES = {"enter_long": {"buy": "enter_long", "buy_tag": "enter_tag"}, "exit_long": {"sell": "exit_long"}}
@@ -42,6 +43,16 @@ def numbers_in(frame: pd.DataFrame, candles: pd.DataFrame) -> dict[str, Any]:
         for name, column in frame.items()
         if name not in candles.columns and name not in (*_FLAGS, *_TAGS) and pd.api.types.is_numeric_dtype(column)
     }
+
+
+def overwritten_prices(frame: pd.DataFrame, prices: Iterable[Numbers]) -> dict[str, Numbers]:
+    """The columns in which the frame that `populated` has made differs from these openings, highs, lows and closes."""
+    found = {}
+    for name, real in zip(PRICE_COLUMNS, prices, strict=True):
+        column = np.asarray(frame.get(name, real))
+        if column.shape == real.shape and column.dtype.kind == "f" and (abs(column - real) > 1e-6 * real).any():
+            found[name] = column
+    return found
 
 
 def populated(

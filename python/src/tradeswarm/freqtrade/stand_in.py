@@ -16,6 +16,7 @@ from .interface import IStrategy
 from .pair_locks import PairLocks
 from .provider import DataProvider
 from .refusals import absent
+from .wallets import DependencyException
 
 _IS_OURS = re.compile(rb"^(?:from|import|# Written by) tradeswarm\b", re.MULTILINE)
 _QTPYLIB = "freqtrade.vendor.qtpylib.indicators"
@@ -42,6 +43,8 @@ _MEMBERS: dict[str, object] = {
     "PairLocks": PairLocks,
     "AnnotationType": absent("AnnotationType", "annotations are not drawn"),
     "OperationalException": OperationalException,
+    "DependencyException": DependencyException,
+    "date_minus_candles": timeframes.date_minus_candles,
 }
 """Each module has them all, since Freqtrade has moved them between its modules over the years."""
 

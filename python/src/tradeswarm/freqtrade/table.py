@@ -18,7 +18,7 @@ from .needs import history_of, leverage_of, other_pairs_of
 from .pairs import is_named
 from .protections import Protections
 from .settings import SETTING_PARAMETERS, Configured, number_in
-from .signals import numbers_in, populated, signals_in
+from .signals import PRICE_COLUMNS, numbers_in, overwritten_prices, populated, signals_in
 from .timeframes import interval_of
 
 # A file with hundreds of columns would print this for each of them.
@@ -31,6 +31,8 @@ class FreqtradeTable(TableStrategy):
     """False if it only makes the columns of a file with callbacks."""
     _passed_over: ClassVar[str]
     """Why the file's other strategies do not run. Empty if it has none."""
+    _has_overwritten_prices: ClassVar[bool] = False
+    """Whether any of its objects has found other prices in the file's frame than in the candles."""
     _refuses_near_misses = False
     _history_setting = "startup_candle_count"
     _time_zone = "UTC"
@@ -58,6 +60,8 @@ class FreqtradeTable(TableStrategy):
             return {"enter_long": False}
         frame = populated(strategy, candles, markets, is_window=cut.first_row > 0, startup_rows=cut.startup_rows)
         signals = signals_in(strategy, frame, candles)
+        self._overwritten = overwritten_prices(frame, (candles[name].to_numpy() for name in PRICE_COLUMNS))
+        type(self)._has_overwritten_prices |= bool(self._overwritten)
         is_old = "enter_long" not in frame
         others = numbers_in(frame, candles)
         return {**signals, **{name: each for name, each in others.items() if not (is_old and name in ("buy", "sell"))}}

@@ -36,6 +36,11 @@ def timeframe_to_next_date(timeframe: str, date: datetime | None = None) -> date
     return _opening(timeframe, date, 1)
 
 
+def date_minus_candles(timeframe: str, candle_count: int, date: datetime | None = None) -> datetime:
+    """The opening of the candle that is so many before that which holds the date."""
+    return _opening(timeframe, date, -candle_count)
+
+
 def _opening(timeframe: str, date: datetime | None, candles_later: int) -> datetime:
     length = timedelta(seconds=timeframe_to_seconds(timeframe))
     date = (date or datetime.now(UTC)).astimezone(UTC)

@@ -7,15 +7,22 @@ from types import SimpleNamespace
 from typing import Any, ClassVar, NoReturn
 
 from ..strategy.pipe import plain
-from ..strategy.values import Adjustment
+from ..strategy.values import Adjustment, Bar
 from .pairs import assets_of
 from .refusals import refuse
 
 _NOT_KEPT = (
-    *("adjust_stop_loss", "adjust_min_max_rates", "funding_fees", "interest_rate", "exchange", "strategy"),
+    *("adjust_stop_loss", "adjust_min_max_rates", "interest_rate", "exchange", "strategy", "timeframe", "trading_mode"),
+    *("amount_requested", "close_rate_requested", "fee_open_cost", "fee_close_cost", "fee_open_currency"),
+    *("fee_close_currency", "funding_fee_running", "stoploss_last_update_utc", "sl_orders", "exit_order_status"),
+    *("calc_close_trade_value", "recalc_trade_from_orders", "set_liquidation_price", "get_custom_data_entry"),
     *("contract_size", "amount_precision", "price_precision", "to_json", "update_trade", "close", "borrowed"),
 )
 """Members of Freqtrade's trades that these lack."""
+_NOT_KEPT_OF_ORDERS = (
+    *("ft_pair", "symbol", "trade", "ft_trade_id", "funding_fee", "ft_fee_base", "stop_price", "to_json"),
+    "to_ccxt_object",
+)
 _NO_DATABASE = "there is no database of trades: call Trade.get_trades_proxy"
 
 
@@ -49,6 +56,11 @@ class Order:
     stake_amount_filled = _alias("stake_amount")
 
     @property
+    def id(self) -> int:
+        """The engine's number of the order, or 0 for a position that was found and not ordered."""
+        return int(self.order_id.removesuffix(self.side) or 0)
+
+    @property
     def order_filled_utc(self) -> datetime:
         return time_of(self.time_ms)
 
@@ -59,6 +71,11 @@ class Order:
     @property
     def stake_amount(self) -> float:
         return self.cost / self.leverage
+
+    def __getattr__(self, name: str) -> NoReturn:
+        if name in _NOT_KEPT_OF_ORDERS:
+            refuse(f"order.{name}", "an order has only its side, price, amount, time and tag")
+        raise AttributeError(f"an order has no {name}")
 
 
 class Trades:
@@ -150,6 +167,8 @@ class Trade(metaclass=_Lists):
         self.orders: list[Order] = []
         self.amount = self.open_rate = self.fee_open = self.max_stake_amount = self.realized_profit = 0.0
         self.max_rate = self.min_rate = 0.0
+        self.funding_fees = 0.0
+        """Positive if it has received them."""
         self.stop_loss = self.stop_loss_pct = self.initial_stop_loss = self.initial_stop_loss_pct = 0.0
         self.is_stop_loss_trailing = False
         self.exit_reason: str | None = None
@@ -237,6 +256,9 @@ class Trade(metaclass=_Lists):
     def get_custom_data(self, key: str, default: Any = None) -> Any:
         return self._data.get(key, default)
 
+    def get_all_custom_data(self) -> list[Any]:
+        return [SimpleNamespace(cd_key=key, value=value) for key, value in self._data.items()]
+
     def set_custom_data(self, key: str, value: Any) -> None:
         """The value goes through JSON at once, so that a backtest reads what a desk would after a restart."""
         self._data[str(key)] = json.loads(json.dumps(value, default=plain))
@@ -261,6 +283,14 @@ class Trade(metaclass=_Lists):
         self.orders.append(fill)
         return fill
 
+    def pay_funding(self, bar: Bar) -> None:
+        """The candle's rates count at its opening, on what was held just before that."""
+        amount = self.amount
+        for order in self.orders:
+            if order.time_ms >= bar.open_ms:
+                amount -= order.amount if order.side == self.entry_side else -order.amount
+        self.funding_fees -= self.side * amount * bar.open * (bar.funding_paid or 0)
+
     def restate(self, adjustment: Adjustment) -> None:
         """After a split, a dividend or a roll, so that its prices can be compared with those that follow."""
         for name in ("open_rate", "max_rate", "min_rate", "stop_loss", "initial_stop_loss"):
@@ -273,7 +303,8 @@ class Trade(metaclass=_Lists):
         orders = [list(vars(each).values()) for each in self.orders]
         made = [self.id, self.pair, self.side, self.leverage, self.enter_tag, self.open_ms]
         figures = [getattr(self, name) for name in _SAVED]
-        return {"made": made, "figures": figures, "orders": orders, "data": json.dumps(self._data)}
+        funding = {"funding": self.funding_fees} if self.funding_fees else {}
+        return {"made": made, "figures": figures, "orders": orders, "data": json.dumps(self._data), **funding}
 
     def _invested(self) -> float:
         return self.max_stake_amount * (1 + self.side * self.fee_open)
@@ -297,6 +328,7 @@ _SAVED = (
 def restored_trade(saved: dict[str, Any]) -> Trade:
     trade = Trade(*saved["made"])
     vars(trade).update(zip(_SAVED, saved["figures"], strict=True), _data=json.loads(saved["data"]))
+    trade.funding_fees = saved.get("funding", 0.0)
     trade.orders = [Order(*each) for each in saved["orders"]]
     return trade
 

@@ -12,6 +12,10 @@ TRADABLE_SHARE = 0.99
 _LAST_STAKE_SHARE = 0.5
 
 
+class DependencyException(Exception):
+    """Freqtrade's error for a stake that the money does not cover."""
+
+
 class Wallets:
     """The stake is the margin, and open profit does not count. The money is the strategy's budget, not the account."""
 
@@ -40,6 +44,17 @@ class Wallets:
             return stake_amount
         least = stake_amount * self._config.get("last_stake_amount_min_ratio", _LAST_STAKE_SHARE)
         return available if self._config.get("amend_last_stake_amount") and available > least else 0.0
+
+    def get_trade_stake_amount(self, pair: str, max_open_trades: Any, update: bool = True) -> float:
+        stake_amount = self._config["stake_amount"]
+        if not isinstance(stake_amount, str):
+            if stake := self.proposed_stake(stake_amount, None):
+                return stake
+            raise DependencyException(f"the available {self.get_available_stake_amount():g} is below the stake")
+        # Many files give None, which fails in Freqtrade too since its second parameter has become this number.
+        if max_open_trades is None:
+            raise TypeError("get_trade_stake_amount: an unlimited stake needs max_open_trades, found None")
+        return self.proposed_stake(stake_amount, max_open_trades)
 
     def get_total_stake_amount(self) -> float:
         return self._total() * self._tradable_share()

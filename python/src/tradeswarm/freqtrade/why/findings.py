@@ -6,13 +6,16 @@ from typing import Any
 
 import numpy as np
 
-from ...tables.candles import Candles
+from ...tables.candles import Candles, Numbers
 from ...tables.signals import FLAGS
 from ...tables.table import Table
 from ..bot import FreqtradeBot
+from ..frames import Analysed
 from ..pairs import is_named
+from ..signals import overwritten_prices
 from .fills import fill_sentences, funding_sentences, gains_by_moved_stops, gains_by_rules
 from .history import history_sentences
+from .prices import price_sentences
 from .rules import ExitRules
 from .run import Flags, Pair, Run, Trade, counted
 from .slots import order_sentences, slot_sentences
@@ -46,7 +49,13 @@ def findings_of(
         gains["moved"] = list(gains_by_moved_stops(run, rules, bot.moved_stops))
     given: Mapping[str, Any] = table.parameters
     has_pair_list = "pair_whitelist" in given.get("config", {}).get("exchange", {})
+    overwritten = {
+        pair: _overwritten_prices(candles, pair, table, bot)
+        for candles, _ in markets
+        if (pair := pairs.get(candles.symbols[0])) is not None
+    }
     notes = [
+        *price_sentences(run, overwritten),
         *fill_sentences(run, gains),
         *slot_sentences(run, rules),
         *(() if has_pair_list else order_sentences(run)),
@@ -71,7 +80,7 @@ def _pair_of(candles: Candles, fee: float, start_ms: float, table: Table, bot: F
     def read_flags() -> Flags:
         if bot is None:
             return table.whole_flags(candles)
-        rows = next(rows for market, rows in bot._rows.items() if bot._engine_link.name_of(market) == symbol)
+        rows = _rows_of(bot, symbol)
         return np.packbits(np.array([getattr(rows, name) for name in FLAGS], bool), 0, "little").ravel()
 
     def flags_after(startup: int) -> Flags:
@@ -79,6 +88,19 @@ def _pair_of(candles: Candles, fee: float, start_ms: float, table: Table, bot: F
         return table.signals(candles, cut).flags[startup:]
 
     return Pair(symbol, candles.row_ms, candles.markets[0].numbers[1:5], fee, first_row, read_flags, flags_after)
+
+
+def _overwritten_prices(candles: Candles, pair: Pair, table: Table, bot: FreqtradeBot | None) -> dict[str, Numbers]:
+    if bot is not None:
+        return overwritten_prices(_rows_of(bot, pair.symbol)._frame, pair.prices)
+    if not table.strategy._has_overwritten_prices:
+        return {}
+    table.signals(candles, candles.whole)
+    return dict(table.strategy._overwritten)
+
+
+def _rows_of(bot: FreqtradeBot, symbol: str) -> Analysed:
+    return next(rows for market, rows in bot._rows.items() if bot._engine_link.name_of(market) == symbol)
 
 
 def _leverages(bot: FreqtradeBot | None) -> list[float]:
