@@ -162,6 +162,49 @@ def test_what_a_file_logs_as_info_is_shown() -> None:
     assert "paid 100" in run("backtest Mine.py --data BTCUSDT.csv --no-check")
 
 
+RESTS = """
+    stoploss = -0.01
+    minimal_roi = {"0": 0.02, "180": 0.01, "330": 0.002}
+    max_open_trades = 2
+    protections = [{"method": "StoplossGuard", "lookback_period_candles": 40, "trade_limit": 2, "stop_duration": 300}]
+    def populate_entry_trend(self, frame, _): return frame.assign(enter_long=frame["mean"] > 1.004 * frame.close)
+    def populate_exit_trend(self, frame, metadata): return frame.assign(exit_long=frame["mean"] < 0.994 * frame.close)
+    def order_filled(self, trade, current_time, **facts):
+        self.last = f"{trade.max_rate} {trade.min_rate} {current_time} {self.wallets.get_free('USDT'):.4f}"
+    def custom_stake_amount(self, **facts): return 100 + sum(getattr(self, "last", "").encode()) % 900
+"""
+WATCHES_TRADES = "    def custom_exit(self, current_time, **facts): return current_time.hour == 5\n"
+NEVER_RESTS = "    def bot_loop_start(self, **facts): self.is_awake = True\n"
+
+
+@pytest.mark.parametrize("more", ["", WATCHES_TRADES])
+@pytest.mark.parametrize("pairs", [1, 3])
+def test_the_closes_that_a_backtest_passes_over_change_nothing(pairs: int, more: str) -> None:
+    data = {f"{coin}USDT": walk(1_500, seed) for seed, coin in enumerate(("BTC", "ETH", "SOL")[:pairs])}
+    rested, awake = (played(RESTS + more + loop, data, fee=0.001).fills for loop in ("", NEVER_RESTS))
+    assert len(awake) > 100
+    pd.testing.assert_frame_equal(rested, awake)
+
+
+def test_a_file_with_callbacks_trades_the_days_of_a_share() -> None:
+    days = candles(100, 100, 110, 120).set_axis(pd.date_range("2024-01-02", periods=4, tz="America/New_York"))
+    body = f"""{ENTERS_FIRST}
+    timeframe = "1d"
+    def custom_exit(self, current_rate, **facts): return current_rate > 105
+    """
+    assert played(body, {"ACME": days}).fills["price"].tolist() == [100, 110]
+
+
+def test_the_result_counts_an_entry_that_freqtrade_locks_by_a_later_stop() -> None:
+    body = f"""{ALWAYS_ENTERS}
+    protections = [{{"method": "StoplossGuard", "lookback_period": 600, "trade_limit": 1, "stop_duration": 600}}]
+    def confirm_trade_entry(self, pair, current_time, **facts): return current_time.hour == (1 if "BTC" in pair else 2)
+    """
+    result = played(body, {"BTCUSDT": candles(100, 100, 40, 40), "ETHUSDT": candles(100, 100, 100, 110)})
+    counted = "note: protections: Freqtrade would leave out 1 of our 2 trades, which made 100.00 USDT."
+    assert any(each.startswith(counted) for each in sentences(result, "freqtrade"))
+
+
 MERGES = """
     def informative_pairs(self): return [("ETH/USDT", "4h")]
     def populate_indicators(self, frame, metadata):

@@ -32,7 +32,7 @@ EQUAL_SHARES = {
     **dict.fromkeys(("HigherTrend", "FollowsLeader", "TimedExit", "StopAtLows", "SecondThoughts"), (0.99, 0.98)),
     **dict.fromkeys(("LeveredSwing", "SizedByWallet", "AddsAndTrims", "RestsAfterLoss"), (0.99, 0.98)),
     # Freqtrade refuses an entry at an opening if a stop later in that candle sets off a protection.
-    "Guarded": (0.9, 0.9),
+    "Guarded": (0.85, 0.85),
     # Freqtrade moves this stop to a candle's high, and fills it in the same candle.
     "ChasingStop": (0.95, 0.2),
 }
@@ -163,5 +163,9 @@ def test_a_whole_backtest_makes_freqtrades_trades(name: str, tmp_path: Path) -> 
     assert theirs > 100
     assert entries >= EQUAL_SHARES[name][0]
     assert exits >= EQUAL_SHARES[name][1]
+    if name == "Guarded":
+        first = both[~both["is_same_entry"]].iloc[0]
+        stops = both.loc[both["exitReason"] == "stop", "exitTime"]
+        assert (first["made_by"], first["at"] in set(pd.to_datetime(stops))) == ("right_only", True)
     equal = both[both["is_same_exit"]]
     assert ((equal["profit"] - equal["profit_abs"]).abs() < 0.002 * equal["max_stake_amount"]).mean() > 0.97

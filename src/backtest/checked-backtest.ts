@@ -139,7 +139,9 @@ async function run(job: Job): Promise<CheckedBacktest> {
   if (mayMeetDefaultLimits(record)) {
     const payee = isChecked ? unrecordedModelOf(file) : unrecordedPayeeOf(file);
     const rerunUnder: RerunUnder = (limits) =>
-      payee === undefined ? freeRerun({ limits: { ...settings.limits, ...limits } }) : refuseRerun(payee);
+      payee === undefined
+        ? freeRerun({ limits: { ...settings.limits, ...limits }, ignoresDenials: true })
+        : refuseRerun(payee);
     checks.unshift({ name: LIVE_LIMITS, run: () => tryDefaultLimits(record, rerunUnder) });
   }
   if (isCompared) checks.unshift(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));

@@ -10,10 +10,12 @@ from typing import Any, ClassVar, NamedTuple
 import numpy as np
 
 from ..strategy.base import Strategy
-from ..strategy.values import Bar, Fill, Market
+from ..strategy.values import Bar, Fill, Holding, Market
 from ..tables.candles import Candles, MarketRows
+from .analysed import Analysed
+from .callbacks import names_in
 from .exits import slots_in_effect
-from .frames import Analysed, Frames
+from .frames import Frames
 from .locks import Locks
 from .pairs import is_named, pair_of
 from .position import TAG_CHARS_MAX, Position, Rules, least_stake
@@ -63,12 +65,19 @@ class FreqtradeBot(Strategy):
         self._rows: dict[Market, Analysed] = {}
         self._has_all_candles = False
         """True in a backtest, which computes the columns once and saves no state."""
+        self._may_rest = False
+        """Whether it tells the engine which closes it need not get."""
+        self._filled: dict[Market, Holding] | None = None
+        """Where only fills change a holding: those that they have left since the last close."""
         self._fee = 0.0
         """The rate that the last entry has paid."""
         self._close_ms = 0
         self._decided_ms = 0
         """The last close at which orders could be sent."""
+        self._engine_link.posts_commands = True
         self.failures = self._caller.failures
+        self.locked_entries: list[tuple[str, int]] = []
+        """In a backtest: the symbols and times of entries that a protection has locked later in their own candle."""
         self.moved_stops = self._rules.moved_stops
         own.wallets = Wallets(own.config, self._trades, self._balance)
 
@@ -89,6 +98,10 @@ class FreqtradeBot(Strategy):
         wallets, self._own.wallets = self._own.wallets, self._configured.idle_wallets
         self._analyse({market: markets[self._engine_link.name_of(market)] for market in self.markets}, math.inf)
         self._own.wallets = wallets
+        is_adjusted = any(each.adjustments for each in markets.values())
+        self._filled = None if is_adjusted else {}
+        needs_each_close = self._caller.has("bot_loop_start") or "funding_fees" in names_in(type(self._own))
+        self._may_rest = not is_adjusted and not needs_each_close
 
     def on_start(self) -> None:
         self._caller.is_logged = not self._has_all_candles
@@ -105,6 +118,7 @@ class FreqtradeBot(Strategy):
                 position.has_seen_close = position.trade.open_ms < self._decided_ms
 
     def on_bars(self, bars: list[Bar]) -> None:
+        self._catch_up()
         self._close_ms = close_ms = bars[0].close_ms
         positions = self._positions
         # A restart plays past candles, of which a trade has seen those up to the last decision.
@@ -118,23 +132,35 @@ class FreqtradeBot(Strategy):
             self._analyse({market: self._window_of(market) for market in self.markets}, close_ms)
         rows = self._rows
         self._frames.now_ms = close_ms
-        bars = [bar for bar in bars if bar.market in rows and rows[bar.market].move_to(bar.open_ms)]
         busy = {order.market for order in self.orders}
-        if positions or self._entries or not self._has_all_candles:
-            self._reconcile(bars, busy, now)
+        self._entries = {market: entry for market, entry in self._entries.items() if market in busy}
+        for bar in bars:
+            if bar.market in busy:
+                continue
+            if position := positions.get(bar.market):
+                position.exit_reason = None
+            if self._filled is None:
+                self._reconcile(bar, self.holding(bar.market))
+            elif bar.market in self._filled:
+                self._reconcile(bar, self._filled.pop(bar.market))
         self._caller.ask("bot_loop_start", None, current_time=now)
         for bar in bars if positions else ():
-            if bar.market in positions and bar.market not in busy:
-                positions[bar.market].decide(bar, rows[bar.market], now, min(self._decided_ms, bar.open_ms))
-        signalled = [bar for bar in bars if (each := rows[bar.market]).entry(each.row) and bar.market in self._places]
+            if (position := positions.get(bar.market)) and bar.market not in busy and bar.market in rows:
+                position.decide(bar, rows[bar.market], now, min(self._decided_ms, bar.open_ms))
+        signalled = [bar for bar in bars if bar.market in self._places and bar.open_ms in rows[bar.market].entries]
         for bar in sorted(signalled, key=lambda bar: (bar.market not in positions, self._places[bar.market])):
             if bar.market not in busy:
                 self._enter(bar, now)
         self._decided_ms = close_ms
         self._save(now)
+        self._rest(is_unsettled=bool(busy))
 
     def on_fill(self, fill: Fill) -> None:
         market, side = fill.market, 1 if fill.side == "buy" else -1
+        self._catch_up()
+        holding = self.holding(market)
+        if self._filled is not None:
+            self._filled[market] = holding
         # Freqtrade dates a fill by the opening of its candle.
         time_ms = self._close_ms
         if not self._has_all_candles and not self._rows:
@@ -159,15 +185,47 @@ class FreqtradeBot(Strategy):
         if len(trade.orders) == 1:
             position.set_first_stop()
         is_closed = trade.amount < market.lot * market.multiplier / 2
+        position.last_sale = None if side == trade.side else _reason_of(fill, trade)
         if is_closed:
-            trade.amount = order.amount
-            reason = _EXIT_REASONS.get(fill.exit or "", fill.exit) or fill.tag or "force_exit"
-            self._close(market, "trailing_stop_loss" if fill.exit == "stop" and trade.is_stop_loss_trailing else reason)
+            self._close(market, _reason_of(fill, trade))
         if is_closed or fill.leaves_qty == 0:
             self._caller.ask("order_filled", None, pair=trade.pair, trade=trade, order=order, current_time=now)
-            if not is_closed and not position.is_leaving and not self.is_warming_up and self.holding(market).qty != 0:
+            if not is_closed and not position.is_leaving and not self.is_warming_up and holding.qty != 0:
                 position.after_fill(fill.price, self._rows.get(market), now)
+        if self._has_all_candles and self._protections is not None:
+            self._note_locked_entries(now)
         self._save(now)
+        self._rest(is_unsettled=fill.leaves_qty > 0 or (holding.qty == 0 and not is_closed))
+
+    def _note_locked_entries(self, now: datetime) -> None:
+        """Freqtrade plays the open trades' candles first, so their stops can lock an entry at the same opening."""
+        for market, position in self._positions.items():
+            trade, entry = position.trade, (market.symbol, self._close_ms)
+            is_new = trade.open_ms == self._close_ms and entry not in self.locked_entries[-len(self._positions) :]
+            if is_new and self._own._locks.is_global_lock(now, trade.trade_direction):
+                self.locked_entries.append(entry)
+
+    def _rest(self, *, is_unsettled: bool) -> None:
+        """Spare a backtest the closes at which no code of the file's would run. A fill ends the rest."""
+        if not self._may_rest or is_unsettled or (self._positions and self._rules.decides_at_each_close):
+            return
+        rows, positions = self._rows, self._positions
+        times = [each.idle_until_ms(rows[market], self._close_ms) for market, each in positions.items()]
+        for market in self._places if len(positions) < (self._slots or math.inf) else ():
+            if market not in positions and market in rows:
+                times += (rows[market].next_entry_ms(1), rows[market].next_entry_ms(-1))
+        if (until_ms := min(times, default=math.inf)) > self._close_ms:
+            self._engine_link.rest_until(until_ms)
+
+    def _catch_up(self) -> None:
+        """After a rest, move on to the last close that the engine has passed over."""
+        if (close_ms := self._engine_link.rested_until_ms) is None:
+            return
+        self._frames.now_ms = close_ms
+        for market, position in self._positions.items():
+            if prices := self._rows[market].closed_since(max(self._close_ms, position.trade.open_ms)):
+                position.see_prices(*prices)
+        self._close_ms = self._decided_ms = close_ms
 
     def _begin(self, time_ms: int) -> datetime:
         """Before a handler calls any code of the file's."""
@@ -179,14 +237,15 @@ class FreqtradeBot(Strategy):
     def _analyse(self, markets: Mapping[Market, MarketRows], end_ms: float) -> None:
         own = self._own
         own.dp._analysed.clear()
-        self._rows.clear()
+        made = {}
         for market in (*self._places, *(each for each in self._positions if each not in self._places)):
-            if len(markets[market].row_ms) == 0:
-                continue
-            candles = Candles([markets[market]], is_wide=False, time_zone="UTC").whole.own_frame()
-            frame = populated(own, candles, list(markets.values()))
-            self._rows[market] = Analysed(frame, signals_in(own, frame, candles), markets[market].row_ms)
+            if len(markets[market].row_ms) > 0:
+                candles = Candles([markets[market]], is_wide=False, time_zone="UTC").whole.own_frame()
+                frame = populated(own, candles, list(markets.values()))
+                made[market] = (frame, signals_in(own, frame, candles), markets[market])
+        # Only now is the timeframe known, which the command line may have chosen.
         self._frames = own.dp._frames = Frames(list(markets.values()), own.timeframe, end_ms)
+        self._rows = {market: Analysed(*parts, self._frames) for market, parts in made.items()}
         own.dp._analysed.update((self._pairs[market], rows) for market, rows in self._rows.items())
         own._locks.timeframe = own.timeframe
 
@@ -194,43 +253,38 @@ class FreqtradeBot(Strategy):
         rows = [(bar.open_ms, bar.open, bar.high, bar.low, bar.close, bar.volume) for bar in self.history(market)]
         return MarketRows(market._asdict(), _PRICES, np.array(rows, float).reshape(-1, 1 + len(_PRICES)).T)
 
-    def _reconcile(self, bars: list[Bar], busy: set[Market], now: datetime) -> None:
-        """The engine's positions are the truth. Fees in the base asset, dust or a lost fill make them differ."""
-        self._entries = {market: entry for market, entry in self._entries.items() if market in busy}
-        for bar in bars:
-            market = bar.market
-            position = self._positions.get(market)
-            if market in busy or (position is None and self._has_all_candles):
-                continue
-            holding = self.holding(market)
-            if position is not None and position.trade.side * holding.qty <= 0:
-                trade = position.trade
+    def _reconcile(self, bar: Bar, holding: Holding) -> None:
+        """The engine's position is the truth. Fees in the base asset, dust or a lost fill make it differ."""
+        market, position = bar.market, self._positions.get(bar.market)
+        if position is not None and position.trade.side * holding.qty <= 0:
+            trade = position.trade
+            if position.last_sale is None:
                 trade.take_fill(Order("", trade.exit_side, bar.close, trade.amount, None, bar.open_ms, trade.leverage))
-                self._close(market, "force_exit")
-                position = None
-            if holding.qty == 0:
-                continue
-            amount = abs(holding.qty) * market.multiplier
-            if position is None:
-                entry = _Entry(1 if holding.qty > 0 else -1, 1.0, holding.tag, holding.entry_ms or bar.open_ms)
-                trade = self._new_trade(market, entry, holding.entry_price)
-                trade.take_fill(Order("0", trade.entry_side, holding.entry_price, amount, entry.tag, entry.time_ms, 1))
-                position = self._open(market, trade)
-                position.set_first_stop()
-                if holding.stop_price is not None:
-                    trade.stop_loss = holding.stop_price
-                position.see(bar)
-            position.trade.amount = amount
-            position.exit_reason = None
+            self._close(market, position.last_sale or "force_exit")
+            position = None
+        if holding.qty == 0:
+            return
+        amount = abs(holding.qty) * market.multiplier
+        if position is None:
+            entry = _Entry(1 if holding.qty > 0 else -1, 1.0, holding.tag, holding.entry_ms or bar.open_ms)
+            trade = self._new_trade(market, entry, holding.entry_price)
+            trade.take_fill(Order("0", trade.entry_side, holding.entry_price, amount, entry.tag, entry.time_ms, 1))
+            position = self._open(market, trade)
+            position.set_first_stop()
+            if holding.stop_price is not None:
+                trade.stop_loss = holding.stop_price
+            position.see(bar)
+        position.trade.amount = amount
+        position.last_sale = None
 
     def _enter(self, bar: Bar, now: datetime) -> None:
         own, caller, market, rate = self._own, self._caller, bar.market, bar.close
         rows = self._rows[market]
-        side, held = rows.entry(rows.row), self._positions.get(market)
+        side, held = rows.entries[bar.open_ms], self._positions.get(market)
         if held is not None and not (held.is_leaving and held.trade.side != side):
             return
         used = len(self._entries) + sum(not each.is_leaving for each in self._positions.values())
-        pair, direction, tag = self._pairs[market], "long" if side > 0 else "short", rows.enter_tag(rows.row)
+        pair, direction, tag = self._pairs[market], "long" if side > 0 else "short", rows.tag("enter_tag", bar.open_ms)
         if used >= (self._slots or math.inf) or own._locks.is_pair_locked(pair, now, direction):
             return
         if self._is_locked_by_exits(pair, direction, now):
@@ -289,6 +343,7 @@ class FreqtradeBot(Strategy):
     def _close(self, market: Market, reason: str) -> None:
         own, trade = self._own, self._positions.pop(market).trade
         trade.exit_reason = reason
+        trade.amount = trade.orders[-1].amount
         del self._trades.open[trade.pair]
         self._trades.closed.append(trade)
         if self._protections is not None:
@@ -321,6 +376,13 @@ class FreqtradeBot(Strategy):
                 break
             state["closed"].insert(0, saved)
         self.state = state
+
+
+def _reason_of(fill: Fill, trade: Trade) -> str:
+    """In Freqtrade's words."""
+    if fill.exit == "stop" and trade.is_stop_loss_trailing:
+        return "trailing_stop_loss"
+    return _EXIT_REASONS.get(fill.exit or "", fill.exit) or fill.tag or "force_exit"
 
 
 def bot_of(columns: type[FreqtradeTable]) -> type[FreqtradeBot]:

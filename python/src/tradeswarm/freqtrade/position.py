@@ -6,9 +6,9 @@ from typing import Any
 
 from ..strategy.base import Strategy
 from ..strategy.values import Bar, Exits, Market
+from .analysed import Analysed
 from .caller import Caller
 from .exits import ROI_OFF, loss_of, percent, roi_steps
-from .frames import Analysed
 from .interface import IStrategy
 from .trade import Order, Trade, restored_trade
 
@@ -31,6 +31,15 @@ class Rules:
         names = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount] if code else ()
         self.stops_after_fill = "after_fill" in names
         """Freqtrade makes the call after a fill only for a callback that names this parameter."""
+        has_roi = self.has_custom_roi or any(gain < ROI_OFF for _, gain in self.steps)
+        self.decides_at_each_close = bool(
+            self.moves_stop
+            or self.has_custom_roi
+            or (strategy.position_adjustment_enable and self.caller.has("adjust_trade_position"))
+            or (strategy.use_exit_signal and self.caller.has("custom_exit"))
+            or (has_roi and (strategy.ignore_roi_if_entry_signal or self.caller.has("confirm_trade_exit")))
+        )
+        """If not, an open trade needs only the closes with an exit signal, or at which a step of the ROI begins."""
         self.moved_stops: list[tuple[str, int, int, float]] = []
         """Where Freqtrade's backtest fills a stop in the candle that moves it: symbol, entry, candle and price."""
 
@@ -48,6 +57,8 @@ class Position:
         self.trade = trade
         self.market = market
         self.last_rate = trade.open_rate
+        self.last_sale: str | None = None
+        """The reason of an exit that has filled since the last close. It may have left only dust."""
         self.has_seen_close = False
         self.exit_reason: str | None = None
         """Set if its closing order has been sent at this close."""
@@ -92,12 +103,25 @@ class Position:
         if bar.adjustment is not None and self.has_seen_close:
             trade.restate(bar.adjustment)
             self.sent_stop = self.sent_target = math.nan
-        self.has_seen_close = True
         if bar.funding_paid:
             trade.pay_funding(bar)
-        self.last_rate = bar.close
-        trade.max_rate = max(trade.max_rate, bar.high)
-        trade.min_rate = min(trade.min_rate, bar.low)
+        self.see_prices(bar.high, bar.low, bar.close)
+
+    def see_prices(self, high: float, low: float, close: float) -> None:
+        trade = self.trade
+        self.has_seen_close = True
+        self.last_rate = close
+        trade.max_rate = max(trade.max_rate, high)
+        trade.min_rate = min(trade.min_rate, low)
+
+    def idle_until_ms(self, rows: Analysed, now_ms: float) -> float:
+        """No close up to this time can change it."""
+        rules, trade = self._rules, self.trade
+        # The take-profit is sent anew at the first close if the fill has not done that.
+        if rules.decides_at_each_close or self.is_leaving or math.isnan(self.sent_target):
+            return now_ms
+        begins_ms = [ms for age, _ in rules.steps if (ms := trade.open_ms + 60_000 * age) > now_ms]
+        return min(rows.next_exit_ms(trade.side), min(begins_ms, default=math.inf) - 1)
 
     def decide(self, bar: Bar, rows: Analysed, now: datetime, undecided_ms: float) -> None:
         """At a close. The exit signals count of all candles that opened from `undecided_ms` on."""
@@ -184,10 +208,10 @@ class Position:
     def _exit_reason(self, rows: Analysed, now: datetime, undecided_ms: float) -> str | None:
         rules, trade, rate = self._rules, self.trade, self.last_rate
         strategy = rules.strategy
-        if (row := rows.exit_row(trade.side, max(undecided_ms, trade.open_ms))) is not None:
+        if (signal := rows.exit_signal(trade.side, max(undecided_ms, trade.open_ms))) is not None:
             if strategy.exit_profit_only and trade.calc_profit_ratio(rate) <= strategy.exit_profit_offset:
                 return None
-            return rows.exit_tag(row) or "exit_signal"
+            return signal
         if not rules.caller.has("custom_exit"):
             return None
         profit = trade.calc_profit_ratio(rate)
@@ -302,7 +326,7 @@ class Position:
 
     def _roi(self, rows: Analysed, now: datetime) -> float:
         rules, trade = self._rules, self.trade
-        if rules.strategy.ignore_roi_if_entry_signal and rows.enters(trade.side, rows.row):
+        if rules.strategy.ignore_roi_if_entry_signal and rows.enters(trade.side):
             return math.inf
         minutes = int((now - trade.open_date_utc).total_seconds() // 60)
         roi = rules.roi_at(minutes)

@@ -10,7 +10,8 @@ from .words import CandleType, RunMode
 if TYPE_CHECKING:
     import pandas as pd
 
-    from .frames import Analysed, Frames
+    from .analysed import Analysed
+    from .frames import Frames
 
 _NO_FEED = "a Freqtrade file gets candles, and no order books, tickers or facts of the exchange"
 

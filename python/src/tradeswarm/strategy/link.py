@@ -15,6 +15,7 @@ from .turns import Turn
 from .values import FLAT, Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent, make_tuple, name_of
 
 _FLAT_ROW = [0, 0, 0, None, None]
+_NEVER_MS = 2**53
 _PACKED: dict[str, Any] = {"holdings": {}}
 """Stands for the event of a packed turn."""
 _encode_state = json.JSONEncoder(default=plain, separators=(",", ":")).encode
@@ -33,6 +34,12 @@ class Link:
         self._pipe = pipe
         self.ends_turns = False
         """Whether the engine must speak after the present turn."""
+        self.rested_until_ms: int | None = None
+        """The last close that the engine has passed over since the handler before this one."""
+        self._rest_ms: float | None = None
+        self.posts_commands = False
+        """Whether commands go with the next message. They then return 0, and one that is refused fails the strategy."""
+        self._posted: list[list[object]] = []
         self._turn = Turn(self.markets)
         self._places = {self.name_of(market): place for place, market in enumerate(self.markets)}
         self._event: Any = None
@@ -83,6 +90,7 @@ class Link:
     def begin(self, event: Any) -> None:
         self._event, self.plots = event, []
         self._has_commanded = False
+        self.rested_until_ms = event.get("restedUntilMs")
         turn = self._turn
         turn.is_warming_up = event["isWarmingUp"]
         turn.has_orders = event["hasOrders"]
@@ -101,6 +109,7 @@ class Link:
         self._has_commanded = self.ends_turns = False
         turn = self._turn
         bars = turn.read(numbers, at, note)
+        self.rested_until_ms = note and note.get("restedUntilMs")
         indicators = self.indicators
         indicators._numbers = numbers
         indicators._first = turn.series_at
@@ -116,6 +125,11 @@ class Link:
         self._state_bytes = None
         self.state = restored(self.state, json.loads(text), set())
 
+    def rest_until(self, time_ms: float) -> None:
+        """Have a backtest pass over the closes up to that time, unless another handler runs before."""
+        self._rest_ms = min(time_ms, _NEVER_MS)
+        self.ends_turns = True
+
     def end(self) -> dict[str, object]:
         self._event = None
         reply: dict[str, object] = {"plots": self.plots} if self.plots else {}
@@ -123,6 +137,10 @@ class Link:
             reply["crossings"] = self.indicators._take_crossings()
         if self._ladders:
             reply["ladders"] = self._take_ladders()
+        if self._posted:
+            reply["commands"], self._posted = self._posted, []
+        if self._rest_ms is not None:
+            reply["restsUntilMs"], self._rest_ms = self._rest_ms, None
         if self._state_text != "{}" or self.state != {}:
             self._add_state(reply)
         return reply
@@ -158,6 +176,8 @@ class Link:
             reply["crossings"] = self.indicators._take_crossings()
         if self._ladders:
             reply["ladders"] = self._take_ladders()
+        if self._posted:
+            reply["commands"], self._posted = self._posted, []
         result = self._pipe.exchange(reply)
         if "endsTurns" in result:
             self.ends_turns = True
@@ -168,7 +188,11 @@ class Link:
         if self.turn.is_warming_up:
             return 0
         self._has_commanded = True
-        return self.call(name, *given)
+        if not self.posts_commands:
+            return self.call(name, *given)
+        self._posted.append([camel(name), *given])
+        self.ends_turns = True
+        return 0
 
     def _check_thread(self) -> None:
         if not self._pipe.is_mine:

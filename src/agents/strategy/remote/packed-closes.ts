@@ -34,8 +34,11 @@ export class PackedCloses {
     if (handlers.includes("onBar") && !hasFunctions) strategy.announce = (bars) => this.#announce(bars);
   }
 
-  /** @returns the request that begins the handler of these bars */
-  request(bars: readonly Bar[]): RemoteRequest {
+  /**
+   * @param restedUntilMs the last close that was passed over before them
+   * @returns the request that begins the handler of these bars
+   */
+  request(bars: readonly Bar[], restedUntilMs?: number): RemoteRequest {
     const { turns } = this.#parts;
     if (this.#isAnnounced) {
       this.#isAnnounced = false;
@@ -44,6 +47,7 @@ export class PackedCloses {
     } else {
       assert(!turns.isAhead, "the other side plays the turns in the engine's order");
       this.#pack(bars);
+      if (restedUntilMs !== undefined) turns.addRest(restedUntilMs);
       this.#stretches?.begin(bars[0]);
     }
     return turns.take();
@@ -62,6 +66,17 @@ export class PackedCloses {
     if (!mayHearMore || !turns.isAhead) return false;
     turns.pause();
     return true;
+  }
+
+  /** The other side stops after its present turn, because it has sent an order or begins to rest. */
+  endTurns(): void {
+    this.#stretches?.end();
+    this.#parts.turns.clear();
+  }
+
+  /** At a close that the other side does not get. */
+  passOver(bars: readonly Bar[]): void {
+    this.#stretches?.passOver(bars[0]);
   }
 
   #announce(bars: readonly Bar[]): void {

@@ -78,13 +78,17 @@ export interface StatedLadder {
   readonly tolerance: string | null;
 }
 
+export type Call = readonly [name: string, ...given: never[]];
+
 /** The reply to `event`, a turn, `series`, `result` and `window`. */
 export interface Progress {
   /** What the function of a series has returned. */
   readonly computed?: number | null;
   /** They were stated before the call. */
   readonly ladders?: readonly StatedLadder[];
-  readonly call?: readonly [name: string, ...given: never[]];
+  /** Calls whose results it has not waited for. They too come before the call, and it plays no further turn by itself. */
+  readonly commands?: readonly Call[];
+  readonly call?: Call;
   /** As JSON, if it has changed. */
   readonly state?: string;
   /** In its place while orders are off, if it has a number that JSON cannot hold. */
@@ -96,6 +100,8 @@ export interface Progress {
   readonly row?: SignalRow;
   readonly weights?: WeightRow;
   readonly notice?: string;
+  /** In a backtest: it needs no close up to this time, unless another handler runs before. */
+  readonly restsUntilMs?: number;
 }
 
 /** Marks a factory whose handlers wait for another process. A desk must not wait, and asks the service instead. */

@@ -6,7 +6,7 @@ import { AgentStopped, DeskFailure, messageOf } from "../../guard/isolation.ts";
 import type { Market } from "../../market.ts";
 import type { Fill, OrderEvent, RunningAgent } from "../../port.ts";
 import { barRow, finite, holdingRow, modelCalls, remoteCalls } from "./remote-calls.ts";
-import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts";
+import type { Call, Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts";
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { RemoteTalk } from "./remote-talk.ts";
@@ -45,6 +45,12 @@ export class StrategyProxy {
   /** As the other side has it. */
   #state = "{}";
   #wasWarmingUp = false;
+  /** Set if it may rest while the host would deny all that it could order. */
+  #isStopped: (() => boolean) | undefined;
+  /** See `Progress`. */
+  #restsUntilMs = -Infinity;
+  /** The last close that the other side has not been told of. */
+  #restedUntilMs: number | undefined;
 
   constructor({ market: own, markets, indicators, models }: OwnSetup<unknown>, { handlers }: Loaded, made: Made) {
     this.#instance = made.instance;
@@ -82,7 +88,11 @@ export class StrategyProxy {
   ): OwnHandlers<Record<string, unknown>> {
     const { handlers } = loaded;
     const onBars = (agent: RunningAgent, bars: readonly Bar[]): void => {
-      if (this.#closes !== undefined) return begin(agent, this.#closes.request(bars));
+      if (bars[0].closeMs <= this.#restsUntilMs || this.#isStopped?.() === true) {
+        this.#restedUntilMs = bars[0].closeMs;
+        return this.#closes?.passOver(bars);
+      }
+      if (this.#closes !== undefined) return begin(agent, this.#closes.request(bars, this.#endRest()));
       const rows = bars.map((bar) => barRow(bar, this.#places));
       return begin(agent, this.#event(agent, "bars", rows, bars));
     };
@@ -124,6 +134,8 @@ export class StrategyProxy {
     } else if (shared !== undefined) {
       const own = { made: this.#made, places: this.#places, series: this.#series };
       const onPacked = (): string | undefined => this.#onPacked(strategy);
+      if (loaded.hasColumns === true)
+        this.#isStopped = () => !shared.turns.isAhead && agent.host.port.isStopped?.() === true;
       this.#closes = new PackedCloses({ ...shared, agent, strategy, loaded, onPacked, ...own });
     }
   }
@@ -139,18 +151,19 @@ export class StrategyProxy {
   }
 
   /** @returns the next request; undefined once the handler has returned */
-  proceed(
-    agent: RunningAgent,
-    { call, computed, state, stateProblem, plots = [], crossings = [], ladders }: Progress,
-  ): RemoteRequest | undefined {
+  proceed(agent: RunningAgent, progress: Progress): RemoteRequest | undefined {
+    const { call, commands, computed, state, stateProblem, plots = [], crossings = [], ladders } = progress;
     // Asking again also gives the warning about a level that moves.
     for (const [name, question, term, found] of crossings)
       assert(this.#series.ask(name, question, term)[0] === Number(found), "both sides find the same crossings");
     if (ladders !== undefined) for (const ladder of ladders) stateLadder(agent, ladder);
+    for (const [name, ...given] of commands ?? []) this.#calls[name](agent, ...given);
+    if (commands !== undefined || progress.restsUntilMs !== undefined) this.#closes?.endTurns();
     if (call !== undefined) {
       const result = this.#call(agent, call);
       return this.#closes?.afterCall(call[0]) === true ? { ...result, endsTurns: true } : result;
     }
+    this.#restsUntilMs = progress.restsUntilMs ?? -Infinity;
     if (computed !== undefined) this.#computed.value = computed;
     for (const [name, value] of plots) agent.plot(name, value ?? NaN);
     // The end of the warm-up undoes this stand-in, and a commit refuses it by that name.
@@ -161,7 +174,7 @@ export class StrategyProxy {
     return undefined;
   }
 
-  #call(agent: RunningAgent, [name, ...given]: NonNullable<Progress["call"]>): RemoteRequest {
+  #call(agent: RunningAgent, [name, ...given]: Call): RemoteRequest {
     try {
       return { kind: "result", value: this.#calls[name](agent, ...given) };
     } catch (error) {
@@ -189,8 +202,16 @@ export class StrategyProxy {
       holdings: Object.fromEntries(held.map((market) => [this.#nameOf(market), holdingRow(agent, market)])),
       indicators: this.#changedIndicators(),
       state,
+      restedUntilMs: this.#endRest(),
       ...this.#books(agent),
     };
+  }
+
+  /** @returns the last close that was passed over, if any was */
+  #endRest(): number | undefined {
+    const restedUntilMs = this.#restedUntilMs;
+    this.#restedUntilMs = undefined;
+    return restedUntilMs;
   }
 
   /** @returns it as JSON, unless the other side has that */

@@ -93,6 +93,19 @@ export class Stretches {
     return true;
   }
 
+  /** The other side has stopped by itself. The next stretches begin short, and grow. */
+  end(): void {
+    this.#accounts = [];
+    this.#barsSinceOrder = this.#usualBarsBetweenOrders = 0;
+  }
+
+  /** Holds a bar against what was sent ahead. */
+  passOver(bar: Bar): void {
+    const told = this.#coming.shift();
+    if (told === undefined) return;
+    assert(isAsItCame(told, bar, this.#values), "a bar and its series are what the strategy's process was told ahead");
+  }
+
   /** No further stretch will begin. */
   close(): void {
     assert(!this.isRunning, "the past has been played before the run's first close");
@@ -139,8 +152,6 @@ export class Stretches {
   /** Counts a bar, and holds it against what was sent ahead. */
   #pass(bar: Bar): void {
     if (!this.#parts.strategy.isWarmingUp) this.#barsSinceOrder++;
-    const told = this.#coming.shift();
-    if (told === undefined) return;
-    assert(isAsItCame(told, bar, this.#values), "a bar and its series are what the strategy's process was told ahead");
+    this.passOver(bar);
   }
 }

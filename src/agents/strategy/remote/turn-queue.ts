@@ -28,6 +28,7 @@ export interface TurnHead {
 /** The parts of a turn that are rare, or no numbers. Markets go by their places. */
 interface TurnNote {
   state?: string;
+  restedUntilMs?: number;
   tags?: Record<number, string>;
   adjustments?: Record<number, Adjustment>;
 }
@@ -91,6 +92,11 @@ export class TurnQueue {
     this.#add(holding.bestPrice ?? NaN);
     this.#add(holding.gain);
     if (holding.tag !== undefined) (this.#note.tags ??= {})[place] = holding.tag;
+  }
+
+  /** @param closeMs the last close that the other side has let the engine pass over */
+  addRest(closeMs: number): void {
+    this.#note.restedUntilMs = closeMs;
   }
 
   addSeries(series: readonly SeriesValues[]): void {

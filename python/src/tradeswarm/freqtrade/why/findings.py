@@ -7,10 +7,9 @@ from typing import Any
 import numpy as np
 
 from ...tables.candles import Candles, Numbers
-from ...tables.signals import FLAGS
 from ...tables.table import Table
+from ..analysed import Analysed
 from ..bot import FreqtradeBot
-from ..frames import Analysed
 from ..pairs import is_named
 from ..signals import overwritten_prices
 from .fills import fill_sentences, funding_sentences, gains_by_moved_stops, gains_by_rules
@@ -18,7 +17,7 @@ from .history import history_sentences
 from .prices import price_sentences
 from .rules import ExitRules
 from .run import Flags, Pair, Run, Trade, counted
-from .slots import order_sentences, slot_sentences
+from .slots import lock_sentences, order_sentences, slot_sentences
 
 
 def findings_of(
@@ -59,6 +58,7 @@ def findings_of(
         *fill_sentences(run, gains),
         *slot_sentences(run, rules),
         *(() if has_pair_list else order_sentences(run)),
+        *lock_sentences(run, [] if bot is None else bot.locked_entries),
         *history_sentences(run, int(strategy.startup_candle_count)),
         *funding_sentences(run),
     ]
@@ -80,8 +80,7 @@ def _pair_of(candles: Candles, fee: float, start_ms: float, table: Table, bot: F
     def read_flags() -> Flags:
         if bot is None:
             return table.whole_flags(candles)
-        rows = _rows_of(bot, symbol)
-        return np.packbits(np.array([getattr(rows, name) for name in FLAGS], bool), 0, "little").ravel()
+        return np.packbits(_rows_of(bot, symbol).flags, 0, "little").ravel()
 
     def flags_after(startup: int) -> Flags:
         cut = candles.cut(first_row - startup, len(candles))._replace(startup_rows=startup)

@@ -1,7 +1,7 @@
-"""The entries for which Freqtrade takes a slot that is freed only later in the same candle."""
+"""The entries that Freqtrade makes or leaves out because it knows of an exit later in the same candle."""
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 import numpy as np
@@ -49,6 +49,16 @@ def order_sentences(run: Run) -> Iterator[str]:
             f"pair_whitelist: at {counted(contests, 'close')}, more pairs had a signal than there were free slots, and"
             " the alphabet chose among them. Freqtrade goes by the order of its pair list: give that with --config or"
             " --symbol."
+        )
+
+
+def lock_sentences(run: Run, locked_entries: Collection[tuple[str, float]]) -> Iterator[str]:
+    locked = set(locked_entries)
+    if trades := [each for each in run.trades if (each.pair.symbol, each.entry_ms) in locked]:
+        yield (
+            f"protections: Freqtrade would leave out {len(trades):,} of our {counted(len(run.trades), 'trade')}, which"
+            f" made {run.money(sum(each.profit for each in trades))}. It locks an opening because of another pair's"
+            " exit later in the same candle, which no live bot can."
         )
 
 
