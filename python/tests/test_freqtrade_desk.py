@@ -4,6 +4,7 @@ import re
 import signal
 from pathlib import Path
 
+import pandas as pd
 import psutil
 from freqtrade_files import run, start, write
 
@@ -13,7 +14,7 @@ LADDER = """
 
     @informative("5s")
     def slow(self, frame, metadata): return frame.assign(mean=frame["close"].rolling(3).mean())
-    def populate_entry_trend(self, frame, metadata): return frame.assign(enter_long=frame["mean_5s"] > 0)
+    def populate_entry_trend(self, frame, metadata): return frame.assign(enter_long=frame["mean_5s"] > frame["mood"])
     def populate_exit_trend(self, frame, metadata): return frame
     def custom_stoploss(self, trade, **facts): return 0.04 / trade.nr_of_successful_entries
 
@@ -33,9 +34,12 @@ CONFIG = """{
 def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
     write(LADDER, "import os")
     Path("config.json").write_text(CONFIG)
+    days = pd.date_range(end=pd.Timestamp.now("UTC").floor("D"), periods=5)
+    pd.DataFrame({"mood": 1}, days).to_csv("mood.csv", index_label="time")
+    options = "--config config.json --extra-data mood.csv --exchange local --cash 500"
     printed = ""
     seen: list[tuple[int, int, int, int]] = []
-    with start("live Mine.py --config config.json --exchange local --cash 500 --confirm=Mine --no-dashboard") as live:
+    with start(f"live Mine.py {options} --confirm=Mine --no-dashboard") as live:
         assert live.stdout is not None
         for line in live.stdout:
             printed += line

@@ -7,8 +7,6 @@ from datetime import datetime
 from functools import cached_property
 from typing import Any, ClassVar, NamedTuple
 
-import numpy as np
-
 from ..strategy.base import Strategy
 from ..strategy.values import Bar, Fill, Holding, Market
 from ..tables.candles import Candles, MarketRows
@@ -31,7 +29,6 @@ _STATE_CHARS_MAX = 60_000
 _CLOSED_CHARS_MAX = 24_000
 """Of the closed trades. A desk writes its whole state into its journal at each close with a position."""
 _EXIT_REASONS = {"stop": "stop_loss", "takeProfit": "roi", "operator": "force_exit"}
-_PRICES = ("open", "high", "low", "close", "volume")
 
 
 class _Entry(NamedTuple):
@@ -45,6 +42,8 @@ class _Entry(NamedTuple):
 
 class FreqtradeBot(Strategy):
     _columns_table: ClassVar[type[FreqtradeTable]]
+    _windows: Mapping[str, MarketRows]
+    """On a desk: the last candles of each symbol, which the engine renews before each close."""
 
     def __init__(self, **parameters: object) -> None:
         attrs = {market: market._asdict() for market in self.markets}
@@ -96,7 +95,7 @@ class FreqtradeBot(Strategy):
         self._has_all_candles = True
         self._configured.activate()
         wallets, self._own.wallets = self._own.wallets, self._configured.idle_wallets
-        self._analyse({market: markets[self._engine_link.name_of(market)] for market in self.markets}, math.inf)
+        self._analyse(markets, math.inf)
         self._own.wallets = wallets
         is_adjusted = any(each.adjustments for each in markets.values())
         self._filled = None if is_adjusted else {}
@@ -129,7 +128,7 @@ class FreqtradeBot(Strategy):
             return
         now = self._begin(close_ms)
         if not self._has_all_candles:
-            self._analyse({market: self._window_of(market) for market in self.markets}, close_ms)
+            self._analyse(self._windows, close_ms)
         rows = self._rows
         self._frames.now_ms = close_ms
         busy = {order.market for order in self.orders}
@@ -234,8 +233,9 @@ class FreqtradeBot(Strategy):
         now = self._own._now = time_of(time_ms)
         return now
 
-    def _analyse(self, markets: Mapping[Market, MarketRows], end_ms: float) -> None:
+    def _analyse(self, by_symbol: Mapping[str, MarketRows], end_ms: float) -> None:
         own = self._own
+        markets = {market: by_symbol[self._engine_link.name_of(market)] for market in self.markets}
         own.dp._analysed.clear()
         made = {}
         for market in (*self._places, *(each for each in self._positions if each not in self._places)):
@@ -248,10 +248,6 @@ class FreqtradeBot(Strategy):
         self._rows = {market: Analysed(*parts, self._frames) for market, parts in made.items()}
         own.dp._analysed.update((self._pairs[market], rows) for market, rows in self._rows.items())
         own._locks.timeframe = own.timeframe
-
-    def _window_of(self, market: Market) -> MarketRows:
-        rows = [(bar.open_ms, bar.open, bar.high, bar.low, bar.close, bar.volume) for bar in self.history(market)]
-        return MarketRows(market._asdict(), _PRICES, np.array(rows, float).reshape(-1, 1 + len(_PRICES)).T)
 
     def _reconcile(self, bar: Bar, holding: Holding) -> None:
         """The engine's position is the truth. Fees in the base asset, dust or a lost fill make it differ."""

@@ -63,9 +63,8 @@ def serve(path: str) -> bool:
                 pipe.send(columns.answer(request))
             elif request["kind"] == "make":
                 made.append(_make(kind, Link(pipe, request), request["parameters"]))
-                if columns is not None:
-                    columns.bot = made[-1]
-                pipe.send({"instance": len(made) - 1, "indicators": made[-1]._engine_link.indicators._declared})
+                reply = {"instance": len(made) - 1, "indicators": made[-1]._engine_link.indicators._declared}
+                pipe.send(reply if columns is None else reply | columns.serve_bot(made[-1], request["parameters"]))
             elif request["kind"] == "turns":
                 pipe.send(_play(made, request, pipe))
             elif request["kind"] == "series":

@@ -60,6 +60,11 @@ class TableServer:
         kind = request["kind"]
         return kind not in _OF_HANDLERS or (kind == "make" and "markets" not in request)
 
+    def serve_bot(self, bot: Any, parameters: dict[str, object]) -> dict[str, object]:
+        """Give a strategy with handlers the windows, and return what the engine must know to fill them."""
+        self.bot, bot._windows = bot, self._windows
+        return {"words": self._table(parameters).description()["words"]}
+
     def answer(self, request: Any) -> dict[str, object]:
         if request["kind"] == "ping":
             return {}

@@ -110,8 +110,9 @@ class RemoteLife {
       const { whole, ofCopy } = chooseMarkets(loaded.bars, setup, { venues });
       this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (answer) => {
         const made = answer as Made;
-        if (made.table === undefined) this.#run(loaded, made);
-        else this.#listColumns(made.table.words, (ownColumns) => this.#run(loaded, made, ownColumns));
+        const words = made.table?.words ?? made.words;
+        if (words === undefined) this.#run(loaded, made);
+        else this.#listColumns(words, (ownColumns) => this.#run(loaded, made, ownColumns));
       });
     });
   }
@@ -161,7 +162,9 @@ class RemoteLife {
     let beganNs = 0;
     const isTalker = onlyTalks(loaded, made);
     const create = defineAgent((setup) => {
-      proxy = made.table ? new TableProxy(setup, made.table, ownColumns) : new StrategyProxy(setup, loaded, made);
+      proxy = made.table
+        ? new TableProxy(setup, made.table, ownColumns)
+        : new StrategyProxy(setup, loaded, made, ownColumns);
       const handlers = proxy.handlers(loaded, (agent, request) => {
         this.#handlerBeganNs = agent.nowNs;
         const isOfClose = request["name"] === "bars" || request.kind === "window";

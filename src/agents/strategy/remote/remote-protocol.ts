@@ -64,6 +64,8 @@ export interface Made {
   readonly instance: number;
   readonly indicators: readonly { name: keyof Indicators; given: unknown[]; options: object; place: string }[];
   readonly table?: MadeTable;
+  /** Set if its handlers read a table's columns. See `MadeTable`. */
+  readonly words?: readonly string[];
 }
 
 export type LevelRow = readonly [price: number, qty: number];

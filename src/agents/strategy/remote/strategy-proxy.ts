@@ -10,6 +10,7 @@ import type { Call, Loaded, Made, Progress, RemoteRequest } from "./remote-proto
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { RemoteTalk } from "./remote-talk.ts";
+import { type ColumnReader, ColumnWindows } from "./column-windows.ts";
 import { PackedCloses } from "./packed-closes.ts";
 import type { SharedProcess } from "./packed-parts.ts";
 import { spansVenues } from "../../find-markets.ts";
@@ -42,6 +43,12 @@ export class StrategyProxy {
   /** The markets whose books and holdings go with each event. Undefined without `books`. */
   #followed: Pick<RunningStrategy["universe"], "markets" | "watched"> | undefined;
   #closes: PackedCloses | undefined;
+  /** Set if its handlers read a table's columns. */
+  readonly #reader: ColumnReader | undefined;
+  /** Set unless a backtest has handed over all candles for those. */
+  #windows: ColumnWindows | undefined;
+  /** The rest of such a window, and then the close that it comes before. */
+  #unsent: RemoteRequest[] = [];
   /** As the other side has it. */
   #state = "{}";
   #wasWarmingUp = false;
@@ -52,7 +59,10 @@ export class StrategyProxy {
   /** The last close that the other side has not been told of. */
   #restedUntilMs: number | undefined;
 
-  constructor({ market: own, markets, indicators, models }: OwnSetup<unknown>, { handlers }: Loaded, made: Made) {
+  /** @param ownColumns as a desk has listed them for the strategy's `words` */
+  constructor(setup: OwnSetup<unknown>, { handlers }: Loaded, made: Made, ownColumns?: readonly string[]) {
+    const { market: own, markets, indicators, models, parameters } = setup;
+    this.#reader = made.words && { words: made.words, ownColumns, parameters };
     this.#instance = made.instance;
     this.#made = made;
     this.#places = new Map(markets.map((market, at) => [market, at]));
@@ -94,7 +104,10 @@ export class StrategyProxy {
       }
       if (this.#closes !== undefined) return begin(agent, this.#closes.request(bars, this.#endRest()));
       const rows = bars.map((bar) => barRow(bar, this.#places));
-      return begin(agent, this.#event(agent, "bars", rows, bars));
+      const pages = agent.isWarmingUp ? [] : (this.#windows?.requests(agent) ?? []);
+      const [first, ...later] = [...pages, this.#event(agent, "bars", rows, bars)];
+      this.#unsent = later;
+      return begin(agent, first);
     };
     const onReport = (agent: RunningAgent, report: Fill | OrderEvent): void => {
       const market = this.#places.get(report.market);
@@ -131,10 +144,12 @@ export class StrategyProxy {
     const { shared } = this;
     if (loaded.bars.books !== undefined) {
       this.#followed = strategy.universe;
+    } else if (this.#reader !== undefined && agent.host.port.hasAllCandles !== true) {
+      this.#windows = new ColumnWindows(agent, this.#reader);
     } else if (shared !== undefined) {
       const own = { made: this.#made, places: this.#places, series: this.#series };
       const onPacked = (): string | undefined => this.#onPacked(strategy);
-      if (loaded.hasColumns === true)
+      if (this.#reader !== undefined)
         this.#isStopped = () => !shared.turns.isAhead && agent.host.port.isStopped?.() === true;
       this.#closes = new PackedCloses({ ...shared, agent, strategy, loaded, onPacked, ...own });
     }
@@ -152,6 +167,7 @@ export class StrategyProxy {
 
   /** @returns the next request; undefined once the handler has returned */
   proceed(agent: RunningAgent, progress: Progress): RemoteRequest | undefined {
+    if (this.#unsent.length > 0) return this.#unsent.shift();
     const { call, commands, computed, state, stateProblem, plots = [], crossings = [], ladders } = progress;
     // Asking again also gives the warning about a level that moves.
     for (const [name, question, term, found] of crossings)

@@ -11,7 +11,6 @@ import { unixMsOf } from "../strategy-port.ts";
 import { dueRowsOf } from "./due-rows.ts";
 import { exitsOf, followRow, type SignalRow, stillMissed } from "./follow-row.ts";
 import { followWeights, opensMsOf, strategyOf, type WeightRow, withoutKilled } from "./follow-weights.ts";
-import { namesFunding } from "./frame-columns.ts";
 import { checkTerms } from "./table-terms.ts";
 import type { MadeTable } from "./table-source.ts";
 import { TableWindows, type WindowPart } from "./table-windows.ts";
@@ -100,12 +99,8 @@ export class TableProxy {
       return;
     }
     const { universe } = strategyOf(hosted);
-    const { words } = this.#made;
-    if (namesFunding(words)) universe.readsFunding = "fundingPaid";
-    let ownColumns = this.#ownColumns ?? [];
-    if (this.#ownColumns === undefined) port.listColumns(words, (names) => void (ownColumns = names));
     const markets = hasWeights ? universe.markets : [this.#market, ...universe.watched];
-    this.#windows = new TableWindows(hosted, markets, { words, ownColumns });
+    this.#windows = new TableWindows(hosted, markets, { words: this.#made.words, ownColumns: this.#ownColumns });
     if ((agent.state as Missed).waitingSymbols !== undefined) this.#wakeIn(agent, LOOK_MS);
   }
 

@@ -2,7 +2,7 @@ import type { Bar } from "../../bar.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import { isDelisted, strategyOf } from "./follow-weights.ts";
-import { type FurtherColumn, furtherColumnsOf, PRICE_COLUMNS, type WantedColumns } from "./frame-columns.ts";
+import { type FurtherColumn, furtherColumnsOf, namesFunding, PRICE_COLUMNS } from "./frame-columns.ts";
 import { rowClockOf, rowTimesOf } from "./row-times.ts";
 import type { RowClock } from "./table-rows.ts";
 
@@ -22,17 +22,33 @@ export interface WindowPart extends RowClock {
   readonly rows: readonly (readonly (number | null)[])[];
 }
 
+interface Reader {
+  /** See `MadeTable`. */
+  readonly words: readonly string[];
+  /** As a desk has listed them. A backtest is asked, since it answers at once. */
+  readonly ownColumns: readonly string[] | undefined;
+  /** Handlers know a bar by its opening, also where a table goes by its date. */
+  readonly isForHandlers?: boolean;
+}
+
 /** Keeps Python's copy of a table's last bars up to date. Each bar is sent once, unless a split restates it. */
 export class TableWindows {
   readonly #agent: HostedAgent;
   readonly #further = new Map<Market, readonly FurtherColumn[]>();
   /** A series makes new objects of its bars after an adjustment. */
   readonly #lastSent = new Map<Market, Bar | undefined>();
+  readonly #isForHandlers: boolean;
 
-  constructor(agent: HostedAgent, markets: readonly Market[], wanted: WantedColumns) {
+  /** Call it at the strategy's start. */
+  constructor(agent: HostedAgent, markets: readonly Market[], { words, isForHandlers = false, ...known }: Reader) {
     const { universe } = strategyOf(agent);
     const { port } = agent.host;
     this.#agent = agent;
+    this.#isForHandlers = isForHandlers;
+    if (namesFunding(words) || words.includes("funding_fees")) universe.readsFunding = "fundingPaid";
+    let ownColumns = known.ownColumns ?? [];
+    if (known.ownColumns === undefined) port.listColumns(words, (names) => void (ownColumns = names));
+    const wanted = { words, ownColumns };
     for (const market of markets)
       this.#further.set(market, furtherColumnsOf({ port, universe, market, markets }, wanted));
   }
@@ -52,7 +68,7 @@ export class TableWindows {
     const pages: WindowPart[][] = [[]];
     let room = pageRows;
     for (const [market, further] of this.#further) {
-      const rowMsOf = rowTimesOf(universe, market);
+      const rowMsOf = this.#isForHandlers ? (openMs: number): number => openMs : rowTimesOf(universe, market);
       const history = histories.get(market) ?? [];
       const bars = history.slice(0, history.findLastIndex(({ openMs }) => rowMsOf(openMs) <= lastMs) + 1);
       const lastSent = this.#lastSent.get(market);
@@ -66,6 +82,7 @@ export class TableWindows {
         base,
         quote,
         ...clock,
+        ...(this.#isForHandlers && { hasDates: false }),
         isDelisted: isDelisted(this.#agent, market),
       };
       let isFirst = known === 0;
