@@ -66,3 +66,22 @@ def test_a_trade_and_its_own_data_outlast_a_kill() -> None:
     parity = run("parity desks/Mine-live-local/results")
     assert "epoch 1: no difference" in parity
     assert "against a backtest on the candles: no difference in 3 orders" in parity
+
+
+def test_a_table_that_gets_protections_keeps_its_position_and_is_told_why_it_cannot_start() -> None:
+    table = """
+        timeframe = "1s"
+        def populate_entry_trend(self, frame, metadata): return frame.assign(enter_long=1)
+        def populate_exit_trend(self, frame, metadata): return frame
+    """
+    line = "live Mine.py --exchange local --symbol ETHUSDT,BTCUSDT --cash 500 --confirm=Mine --no-dashboard"
+    write(table)
+    with start(line) as live:
+        assert live.stdout is not None
+        assert any("ENTRY" in each for each in live.stdout)
+        live.send_signal(signal.SIGINT)
+        [held, *_] = re.findall(r"holds \S+ \w+ at LOCAL from [\d.]+", live.communicate()[0])
+    write(f'{table}    protections = [{{"method": "CooldownPeriod", "stop_duration_candles": 2}}]')
+    assert "A Freqtrade file has onBars if it has callbacks, protections" in run(line, code=2)
+    write(table)
+    assert held in run(f"{line} --duration 1s")

@@ -4,6 +4,12 @@ import type { AheadGrant } from "../model/entries/ahead-entry.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Roster } from "../model/roster.ts";
 
+/** Such a file names neither handler, and an upgrade can change it over without any edit. */
+const FREQTRADE_HINT =
+  ". A Freqtrade file has onBars if it has callbacks, protections, exit_profit_offset, ignore_roi_if_entry_signal, or " +
+  "trailing_stop_positive without trailing_only_offset_is_reached. If you have only upgraded, those were not applied " +
+  "so far: take them out, or set trailing_only_offset_is_reached = True, until it is flat";
+
 /**
  * Refuses a start for the positions and orders of removed agents, which would be left unmanaged. Their kills are harmless,
  * and still apply if they return.
@@ -36,7 +42,8 @@ export function handlerAdvice(
     return (
       `${strategy} has changed ${edit}, which makes it another agent, but ${before} still has positions or orders: ` +
       "undo that edit and start it again, wait until it is flat or close what it has " +
-      `(tradeswarm kill --grade flatten --scope agent --of ${before}), and make the edit then`
+      `(tradeswarm kill --grade flatten --scope agent --of ${before}), and make the edit then` +
+      (before === ofOnBars ? "" : FREQTRADE_HINT)
     );
   }
   return undefined;
