@@ -4,7 +4,7 @@ import json
 import re
 import shutil
 from pathlib import Path
-from subprocess import DEVNULL
+from subprocess import DEVNULL, check_output
 
 import pandas as pd
 import pytest
@@ -226,3 +226,22 @@ def test_another_class_of_the_file_is_chosen_by_a_file_that_imports_it() -> None
 
 def test_leverage_that_the_file_does_not_ask_for_is_named() -> None:
     assert "--leverage: the file asks for no leverage" in run("backtest Mine.py --data data/futures --leverage 5")
+
+
+def test_sweeps_of_programs_take_the_file_and_keep_no_secret_of_one_that_it_adds() -> None:
+    Path("private.json").write_text(json.dumps({"exchange": {"key": HIDDEN, "pair_whitelist": ["DOT/USDT", *PAIRS]}}))
+    configure(exchange={}, add_config_files=["private.json"])
+    call = {"strategy": "Mine.py", "data": "data", "config": "my.json", "vary": {"max_open_trades": [1, 3]}}
+    script = f"""
+        const {{ sweep }} = await import("{(Path(__file__).parents[2] / "src/api/lab.ts").as_uri()}");
+        console.log(JSON.stringify(await sweep({json.dumps({**call, "workers": 1, "runs": "runs"})})));
+    """
+    Path("sweep.mjs").write_text(script)
+    printed = check_output(["node", "sweep.mjs"], text=True)
+    result = tradeswarm.sweep("Mine.py", "data", config="my.json", vary={"max_open_trades": [1, 3]}, workers=1)
+    assert result.variants["score"].max() == pytest.approx(json.loads(printed)["best"]["score"])
+    assert "no candles for them: DOT/USDT" in printed
+    Path("private.json").write_text(f'{{"exchange": {{"key": {HIDDEN}}}}}')
+    printed += run(f"{BACKTEST} --config my.json", code=2)
+    assert HIDDEN not in printed
+    assert not [path for path in Path("runs").rglob("*") if path.is_file() and HIDDEN.encode() in path.read_bytes()]
