@@ -245,3 +245,9 @@ def test_sweeps_of_programs_take_the_file_and_keep_no_secret_of_one_that_it_adds
     printed += run(f"{BACKTEST} --config my.json", code=2)
     assert HIDDEN not in printed
     assert not [path for path in Path("runs").rglob("*") if path.is_file() and HIDDEN.encode() in path.read_bytes()]
+
+
+def test_entries_for_which_the_cash_is_short_are_counted() -> None:
+    configure(stake_amount=2000)
+    assert "the cash was short of the stake for 1 order" in run(f"{BACKTEST} --config my.json")
+    assert bought() == {"SOL": 20, "ETH": 10}
