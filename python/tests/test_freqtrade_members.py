@@ -8,6 +8,7 @@ from notebook_parts import QUICK, walk
 from test_freqtrade_callbacks import ENTERS_FIRST, candles, fills, played, sentences
 
 from tradeswarm import backtest
+from tradeswarm.freqtrade.informative import merge_informative_pair
 from tradeswarm.freqtrade.trade import Trade, restored_trade
 
 ADDS_ONCE = f"""{ENTERS_FIRST}
@@ -59,6 +60,15 @@ def test_a_trade_knows_the_funding_that_the_engine_has_charged() -> None:
     assert trade.funding > 1
 
 
+def test_the_funding_counts_at_closes_at_which_no_callback_is_due() -> None:
+    body = f"""{ENTERS_FIRST}
+    def populate_exit_trend(self, frame, metadata): return frame.assign(exit_long=frame.index == 6)
+    def confirm_trade_exit(self, trade, **facts): return round(trade.funding_fees, 6) == -3
+    """
+    data = candles(*[100] * 12).assign(funding_rate=[0.001 * (hour in (2, 3, 4)) for hour in range(12)])
+    assert len(fills(played(body, {"BTC/USDT:USDT": data}, funding_interval="1h"))) == 2
+
+
 def test_the_funding_outlasts_a_restart() -> None:
     trade = Trade(1, "BTC/USDT:USDT", 1, 1, None, 0)
     assert restored_trade(trade.saved()).funding_fees == 0
@@ -86,6 +96,47 @@ def test_a_field_that_no_protection_has_is_named() -> None:
     body = f'{ENTERS_FIRST}\n    protections = [{{"method": "CooldownPeriod", "stop_duraton": 5}}]'
     notes = sentences(played(body, candles(100, 100, 100)), "freqtrade")
     assert any(each.startswith("note: protections[0].stop_duraton: no protection has this field") for each in notes)
+
+
+@pytest.mark.parametrize(
+    "more", ["", "trailing_stop = True", "def order_filled(self, **facts): self.has_filled = True"]
+)
+def test_a_stop_at_99_per_cent_does_not_make_the_entry_too_small_to_sell(more: str) -> None:
+    body = f"{ENTERS_FIRST}\n    stoploss = -0.99; stake_amount = 100\n    {more}"
+    result = played(body, candles(*[100] * 4), min_notional=5)
+    assert fills(result) == [(1, "buy", 1, 100)]
+    assert sentences(result, "exits") == []
+    assert any(each.startswith("note: stoploss: a stop 99% or more") for each in sentences(result, "freqtrade"))
+
+
+def test_leverage_brings_a_stop_at_99_per_cent_near_enough_to_count() -> None:
+    body = f"{ENTERS_FIRST}\n    stoploss = -0.99\n    def leverage(self, **facts): return 10"
+    result = played(body, {"BTC/USDT:USDT": candles(100, 100, 100, 80, 80)})
+    assert fills(result)[-1] == (3, "sell", 100, 90.1)
+
+
+@pytest.mark.parametrize(("stake", "quantities"), [("min_stake", [0.0525]), ("4.5", [0.0525]), ("3", [])])
+def test_the_least_stake_is_one_that_the_exchange_takes(stake: str, quantities: list[float]) -> None:
+    body = ADDS_ONCE.format(stake=stake).replace("current_time,", "current_time, min_stake,")
+    result = played(body, candles(*[100] * 5), min_notional=5, lot=0.0001)
+    assert [qty for _, _, qty, _ in fills(result)[1:]] == quantities
+
+
+@pytest.mark.parametrize(("stoploss", "severity"), [(-0.5, "note"), (-3, "warning")])
+def test_the_shared_margin_is_a_warning_if_the_stop_lies_beyond_the_stake(stoploss: float, severity: str) -> None:
+    body = f"{ENTERS_FIRST}\n    stoploss = {stoploss}\n    def leverage(self, **facts): return 10"
+    found = sentences(played(body, {"BTC/USDT:USDT": candles(100, 100, 100)}), "freqtrade")
+    assert any(each.startswith(f"{severity}: margin_mode") for each in found)
+
+
+def test_a_shifted_frame_can_be_merged() -> None:
+    frame = candles(1, 2, 3, 4).reset_index(names="date")
+    merged = merge_informative_pair(frame, frame.iloc[::2].shift(), "1h", "2h")
+    assert merged["close_2h"].tolist()[1:] == [1, 1, 1]
+
+
+def test_a_timeframe_may_be_a_property() -> None:
+    assert len(fills(played(f"{ENTERS_FIRST}\n    timeframe = property(lambda self: '1h')", candles(1, 1, 1)))) == 1
 
 
 HELPERS = """

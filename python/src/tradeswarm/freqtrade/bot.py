@@ -16,7 +16,7 @@ from .exits import slots_in_effect
 from .frames import Frames
 from .locks import Locks
 from .pairs import is_named, pair_of
-from .position import TAG_CHARS_MAX, Position, Rules, least_stake
+from .position import TAG_CHARS_MAX, Position, Rules, sendable_stake
 from .protections import Protections
 from .signals import populated, signals_in
 from .table import FreqtradeTable
@@ -289,12 +289,14 @@ class FreqtradeBot(Strategy):
             return
         facts = {"pair": pair, "current_time": now, "entry_tag": tag, "side": direction}
         leverage = self._leverage(rate, facts)
-        least, most = least_stake(market, rate, leverage), own.wallets.get_available_stake_amount()
+        least = self._rules.least_stake(market, rate, leverage, stop_reserve=0.05)
+        most = own.wallets.get_available_stake_amount()
         limits = {"proposed_stake": proposed, "min_stake": least, "max_stake": most, "leverage": leverage}
         answer = caller.ask("custom_stake_amount", proposed, current_rate=rate, **limits, **facts)
-        stake = min(caller.number("custom_stake_amount", answer) or 0.0, most)
+        wanted = caller.number("custom_stake_amount", answer) or 0.0
+        stake = sendable_stake(wanted, least, most, market, rate / leverage)
         order = {"order_type": "market", "amount": stake * leverage / rate, "rate": rate, "time_in_force": "GTC"}
-        if stake < least or not caller.ask("confirm_trade_entry", True, **order, **facts):
+        if not stake or not caller.ask("confirm_trade_entry", True, **order, **facts):
             return
         entry = self._entries[market] = _Entry(side, leverage, tag, bar.close_ms)
         planned = self._new_trade(market, entry, rate)

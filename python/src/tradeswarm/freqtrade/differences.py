@@ -1,11 +1,11 @@
 """Names what a file does here otherwise than in Freqtrade. The engine's side is src/runs/freqtrade/declared.ts."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from .callbacks import names_in, order_type_of, overrides, switched_off_callbacks, working_callbacks
-from .exits import ROI_OFF, exits_of, loss_of, percent, roi_steps, rules_beyond_tables, slots_in_effect
+from .exits import ROI_OFF, STOP_OFF, exits_of, loss_of, percent, roi_steps, rules_beyond_tables, slots_in_effect
 from .fates import CALLBACKS
 from .interface import IStrategy
 from .needs import leverage_of
@@ -19,7 +19,13 @@ _ORDERS = {"entries": "entry", "exits": "exit", "stops": "stoploss"}
 
 def differences_of(strategy: IStrategy, *, is_table: bool) -> list[Difference]:
     of_kind = _of_tables(strategy) if is_table else _of_callbacks(strategy)
-    return [*_of_orders(strategy), *_of_exits(strategy), *of_kind, *_of_entries(strategy), *_of_the_rest(strategy)]
+    return [
+        *_of_orders(strategy),
+        *_of_exits(strategy, is_table=is_table),
+        *of_kind,
+        *_of_entries(strategy),
+        *_of_the_rest(strategy),
+    ]
 
 
 def note(setting: str, text: str, **more: object) -> Difference:
@@ -55,13 +61,15 @@ def _of_orders(strategy: IStrategy) -> Iterator[Difference]:
         yield _change("stoploss_price_type", f"the {price} price is not applied, and stops follow the traded price")
 
 
-def _of_exits(strategy: IStrategy) -> Iterator[Difference]:
+def _of_exits(strategy: IStrategy, *, is_table: bool) -> Iterator[Difference]:
     if getattr(strategy, "stoploss", None) is None:
         text = "the file has none, so no position has a stop. Add --config config.json, or --set stoploss=-0.1"
         yield _change("stoploss", text)
     elif loss_of(strategy) >= 1 and strategy.can_short:
         text = f"a stop at {percent(loss_of(strategy))} is left out, though a short position can reach it"
         yield _change("stoploss", text)
+    elif STOP_OFF <= loss_of(strategy) < 1 and not (is_table and strategy.can_short):
+        yield note("stoploss", f"a stop {percent(STOP_OFF)} or more below the price is taken to mean no stop")
     yield from _of_roi(strategy)
 
 
@@ -97,6 +105,12 @@ def _of_callbacks(strategy: IStrategy) -> Iterator[Difference]:
         yield note("process_throttle_secs", text)
     if "confirm_trade_exit" in callbacks and loss_of(strategy) < 1:
         yield _change("confirm_trade_exit", "it is not asked about a stop, which Freqtrade lets it refuse")
+    if "confirm_trade_exit" in callbacks and any(gain < ROI_OFF for _, gain in roi_steps(strategy)):
+        text = "it is asked about the ROI at each close, so what it does besides answering happens before any exit"
+        yield note("confirm_trade_exit", text)
+    if early := [name for name in ("custom_exit", "custom_sell", "adjust_trade_position") if name in callbacks]:
+        text = "a trade is first asked at its first close. Freqtrade also asks at its entry, and may act at that price"
+        yield note(_listed(early), text)
     if strategy.protections and strategy.config.get("enable_protections", True):
         yield note(
             "protections", "they apply in every mode, and in Freqtrade's backtest only with --enable-protections"
@@ -104,7 +118,9 @@ def _of_callbacks(strategy: IStrategy) -> Iterator[Difference]:
     for place in unknown_fields(strategy.protections or ()):
         yield note(place, "no protection has this field, so it changes nothing, as in Freqtrade")
     if strategy.config["trading_mode"] == "futures" and (leverage := leverage_of(strategy)) > 1:
-        yield note("margin_mode", "all positions share the account's margin, so none is liquidated by itself")
+        # Freqtrade's isolated margin ends a position before a stop that lies beyond its stake.
+        named = _change if loss_of(strategy) > 1 else note
+        yield named("margin_mode", "all positions share the account's margin, so none is liquidated by itself")
         if (allowed := strategy.config["max_leverage"]) < leverage:
             yield note("leverage", f"the callback gets at most {allowed:g}, which is the run's --leverage")
     if overrides(kind, "plot_config"):
@@ -147,5 +163,5 @@ def _of_the_rest(strategy: IStrategy) -> Iterator[Difference]:
         yield note("plot_annotations", "they are not drawn")
 
 
-def _listed(words: list[str]) -> str:
+def _listed(words: Sequence[str]) -> str:
     return " and ".join(filter(None, (", ".join(words[:-1]), words[-1])))

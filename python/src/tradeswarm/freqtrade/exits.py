@@ -15,6 +15,8 @@ _USUAL_SLOTS = 3
 _ROI_STEPS_MAX = 1_000
 ROI_OFF = 10
 """Files switch the ROI off with a ratio from this one on. An exchange would refuse an order that far from its price."""
+STOP_OFF = 0.99
+"""Files switch a long position's stop off with this loss. At that price most positions would be too small to sell."""
 
 
 def slots_in_effect(strategy: IStrategy) -> int | None:
@@ -49,8 +51,8 @@ def exits_of(strategy: IStrategy) -> Exits | None:
     exits = Exits(**_roi_exits(strategy), **_trailing_exits(strategy))
     if "take_profit" in exits or "trail_after" in exits:
         exits["after_fees"] = True
-    if (loss := loss_of(strategy)) < 1:
-        exits["stop_loss"] = percent(loss)
+    if _has_stop(strategy):
+        exits["stop_loss"] = percent(loss_of(strategy))
     return exits or None
 
 
@@ -95,6 +97,11 @@ def percent(ratio: float) -> str:
     return f"{100 * ratio + 0:.10f}".rstrip("0").rstrip(".") + "%"
 
 
+def _has_stop(strategy: IStrategy) -> bool:
+    """In a table, whose exits serve both sides."""
+    return loss_of(strategy) < (1 if strategy.can_short else STOP_OFF)
+
+
 def _roi_exits(strategy: IStrategy) -> Exits:
     exits = Exits()
     gains = {}
@@ -113,8 +120,8 @@ def _roi_exits(strategy: IStrategy) -> Exits:
 def _trailing_exits(strategy: IStrategy) -> Exits:
     if (trail := positive_trail_of(strategy)) is not None:
         return Exits(trail=percent(trail), trail_after=percent(offset_of(strategy)))
-    if trails_from_entry(strategy):
+    if trails_from_entry(strategy) and _has_stop(strategy):
         return Exits(trail=percent(loss_of(strategy)))
-    if strategy.trailing_stop and loss_of(strategy) < 1:
+    if strategy.trailing_stop and _has_stop(strategy):
         return Exits(trail=percent(loss_of(strategy)), trail_after=percent(offset_of(strategy)))
     return Exits()

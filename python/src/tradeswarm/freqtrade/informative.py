@@ -95,6 +95,8 @@ def merge_informative_pair(
     known_from = informative[date_column] + length - _length(timeframe)
     ending = f"_{suffix or timeframe_inf}" if suffix or append_timeframe else ""
     other = informative.add_suffix(ending).assign(**{_KNOWN_FROM: known_from.astype(dataframe["date"].dtype)})
+    # A frame that the file has shifted has rows without a date.
+    other = other.dropna(subset=_KNOWN_FROM)
     tolerance = None if ffill else pd.Timedelta(0)
     joined = pd.merge_asof(dataframe, other, left_on="date", right_on=_KNOWN_FROM, tolerance=tolerance)
     return joined.drop(columns=_KNOWN_FROM)

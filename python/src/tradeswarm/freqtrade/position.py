@@ -7,12 +7,16 @@ from typing import Any
 from ..strategy.base import Strategy
 from ..strategy.values import Bar, Exits, Market
 from .analysed import Analysed
+from .callbacks import names_in
 from .caller import Caller
-from .exits import ROI_OFF, loss_of, percent, roi_steps
+from .exits import ROI_OFF, STOP_OFF, loss_of, percent, roi_steps
 from .interface import IStrategy
 from .trade import Order, Trade, restored_trade
 
 TAG_CHARS_MAX = 100
+_RESERVE = 1.05
+_RAISE_MAX = 1.3
+"""Freqtrade raises a stake to the least one by at most this factor."""
 
 
 class Rules:
@@ -35,6 +39,7 @@ class Rules:
         self.decides_at_each_close = bool(
             self.moves_stop
             or self.has_custom_roi
+            or "funding_fees" in names_in(type(strategy))
             or (strategy.position_adjustment_enable and self.caller.has("adjust_trade_position"))
             or (strategy.use_exit_signal and self.caller.has("custom_exit"))
             or (has_roi and (strategy.ignore_roi_if_entry_signal or self.caller.has("confirm_trade_exit")))
@@ -42,6 +47,11 @@ class Rules:
         """If not, an open trade needs only the closes with an exit signal, or at which a step of the ROI begins."""
         self.moved_stops: list[tuple[str, int, int, float]] = []
         """Where Freqtrade's backtest fills a stop in the candle that moves it: symbol, entry, candle and price."""
+
+    def least_stake(self, market: Market, rate: float, leverage: float, stop_reserve: float = 0.0) -> float:
+        """The exchange's smallest order with Freqtrade's reserves, one of which is for a fall of the price."""
+        value = self.engine._engine_link.values_min[market] / (1 - stop_reserve)
+        return _RESERVE * max(value, market.lot * market.multiplier * rate) / leverage
 
     def roi_at(self, minutes: int) -> float:
         for age, gain in self.steps:
@@ -167,7 +177,7 @@ class Position:
         if not rules.caller.has("adjust_trade_position"):
             return
         wallets, profit = rules.strategy.wallets, trade.calc_profit_ratio(rate)
-        available, least = wallets.get_available_stake_amount(), least_stake(self.market, rate, trade.leverage)
+        available, least = wallets.get_available_stake_amount(), rules.least_stake(self.market, rate, trade.leverage)
         answer = rules.caller.ask(
             "adjust_trade_position",
             None,
@@ -191,7 +201,7 @@ class Position:
             self._reduce(-stake / trade.stake_amount, tag or "partial_exit")
             return
         is_full = -1 < rules.strategy.max_entry_position_adjustment < trade.nr_of_successful_entries
-        if not is_full and (stake := min(stake, available)) >= least:
+        if not is_full and (stake := sendable_stake(stake, least, available, self.market, rate / trade.leverage)):
             send = rules.engine.sell if trade.is_short else rules.engine.buy
             send(self.market, value=stake * trade.leverage, tag=tag)
             wallets.count_order(stake)
@@ -319,6 +329,9 @@ class Position:
 
     def _has_stop(self) -> bool:
         trade = self.trade
+        # A stop that the engine has already must still be moved there.
+        if not trade.is_short and abs(trade.stop_loss_pct) >= STOP_OFF * trade.leverage and math.isnan(self.sent_stop):
+            return False
         return abs(trade.stop_loss_pct) < trade.leverage and trade.stop_loss >= self.market.tick
 
     def _as_gain(self, roi: float) -> Exits:
@@ -350,6 +363,7 @@ class Position:
         return target if target >= self.market.tick and self._is_confirmed("roi", target, now) else 0.0
 
 
-def least_stake(market: Market, rate: float, leverage: float) -> float:
-    """That of one lot. The engine denies an order below the exchange's minimum."""
-    return market.lot * market.multiplier * rate / leverage
+def sendable_stake(wanted: float, least: float, most: float, market: Market, margin_per_unit: float) -> float:
+    """0 if it buys no lot. One far below `least` stays, so that the engine refuses it and the result says so."""
+    stake = min(max(wanted, least) if wanted * _RAISE_MAX >= least else wanted, most)
+    return stake if stake >= market.lot * market.multiplier * margin_per_unit else 0.0

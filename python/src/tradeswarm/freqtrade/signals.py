@@ -67,7 +67,10 @@ def populated(
     metadata = {"pair": pair_of(candles.attrs, is_futures=strategy.config["trading_mode"] == "futures")}
     # The command line may have chosen another interval, as Freqtrade's --timeframe does.
     if len(candles) > 1 or not hasattr(strategy, "timeframe"):
-        strategy.timeframe = strategy.config["timeframe"] = _timeframe(strategy, candles)
+        timeframe = strategy.config["timeframe"] = _timeframe(strategy, candles)
+        # A file may compute its own in a property, which cannot be set.
+        if timeframe != getattr(strategy, "timeframe", None):
+            strategy.timeframe = timeframe
     frame = candles.reset_index(names="date")
     frame.attrs = {}
     dates = frame["date"] = frame["date"].dt.as_unit("ms")

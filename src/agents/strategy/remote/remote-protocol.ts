@@ -1,6 +1,7 @@
 // The engine and a strategy's process take turns. A handler begins with an `event`. Each `call` in a reply is made on the
 // real agent and gets its `result`, and the first reply without one ends the handler. Markets go by their place in
 // `setup.markets`, and NaN as null. The other side is python/src/tradeswarm/strategy/.
+import { powerOfTen } from "../../../core/decimal.ts";
 import { UserError } from "../../../core/errors.ts";
 import type { ModelPlan } from "../../models/with-models.ts";
 import type { AgentFactory, AgentSetup } from "../../port.ts";
@@ -156,6 +157,7 @@ export function makeRequest({ name, parameters, market, markets }: AgentSetup): 
     parameters,
     market: markets.indexOf(market),
     markets: markets.map((each) => marketRow(each)),
+    valuesMin: markets.map(({ instrument }) => instrument.notionalUnitsMin / powerOfTen(instrument.quoteDecimals)),
   };
 }
 
