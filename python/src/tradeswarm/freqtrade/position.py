@@ -7,7 +7,6 @@ from typing import Any
 from ..strategy.base import Strategy
 from ..strategy.values import Bar, Exits, Market
 from .analysed import Analysed
-from .callbacks import names_in
 from .caller import Caller
 from .exits import ROI_OFF, STOP_OFF, loss_of, percent, roi_steps
 from .interface import IStrategy
@@ -39,7 +38,6 @@ class Rules:
         self.decides_at_each_close = bool(
             self.moves_stop
             or self.has_custom_roi
-            or "funding_fees" in names_in(type(strategy))
             or (strategy.position_adjustment_enable and self.caller.has("adjust_trade_position"))
             or (strategy.use_exit_signal and self.caller.has("custom_exit"))
             or (has_roi and (strategy.ignore_roi_if_entry_signal or self.caller.has("confirm_trade_exit")))
