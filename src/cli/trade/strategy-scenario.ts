@@ -24,7 +24,7 @@ import { type Generated, statedScenario, type StrategyScenario } from "./stated-
 import { currencyOf, type ExistingDesk, instrumentsAt, onlyQuote, rateText } from "./desk-currency.ts";
 import { reachOf } from "./fix-address.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
-import { withoutConfig } from "../../agents/strategy/config-parameter.ts";
+import { withoutConfig, withoutReadPairs } from "../../agents/strategy/config-parameter.ts";
 
 export type { ExistingDesk, StrategyScenario };
 
@@ -267,7 +267,7 @@ function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: 
   return {
     fields,
     lines: [
-      `${name} trades ${symbols.join(", ")}${dataText(strategy)}`,
+      `${name} trades ${withoutReadPairs(symbols, strategy.parameters, String).join(", ")}${dataText(strategy)}`,
       ...(strategy.watched.length === 0 ? [] : [`  watches  ${strategy.watched.join(", ")}`]),
       ...(Object.keys(parameters).length === 0
         ? []

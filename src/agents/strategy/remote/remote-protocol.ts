@@ -122,6 +122,8 @@ export interface Remote {
   readonly tables: () => TableSource | undefined;
   /** The same as `tables`, and also for a strategy that has columns beside its handlers. @throws {UserError} */
   readonly columns: () => TableSource | undefined;
+  /** Tells a backtest's tables, before they are made, that they will get windows as on a desk. */
+  readonly useWindows?: () => void;
   /** Ends the process of the factory's agents. */
   readonly close: () => void;
 }
