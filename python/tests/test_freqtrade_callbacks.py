@@ -76,6 +76,11 @@ def test_a_custom_stop_only_tightens_and_no_confirmation_holds_it_back() -> None
     assert fills(played(body, candles(100, 110, 120, 125, 100, 100))) == [(1, "buy", 10, 100), (4, "sell", 10, 108)]
 
 
+def test_an_roi_of_zero_rests_in_the_candle_of_the_entry() -> None:
+    body = f"{ENTERS_FIRST}\n    minimal_roi = {{0: 0}}\n    def custom_exit(self, **facts): return self.stoploss > 0"
+    assert [hour for hour, *_ in fills(played(body, candles(100, 110, 110), fee=0.001))] == [1, 1]
+
+
 def test_a_custom_stop_protects_the_candle_of_the_entry() -> None:
     body = f"{ENTERS_FIRST}\n    use_custom_stoploss = True\n    def custom_stoploss(self, **facts): return -0.02"
     assert fills(played(body, candles(100, 90, 90))) == [(1, "buy", 10, 100), (1, "sell", 10, 98)]

@@ -101,7 +101,7 @@ class Position:
         if self._has_stop() and distance > 0:
             exits["stop_loss"] = percent(distance)
         roi = self._roi(rows, now)
-        if 0 < roi < trade.leverage and self._is_confirmed("roi", trade.calc_close_rate_for_roi(roi), now):
+        if 0 <= roi < trade.leverage and self._is_confirmed("roi", trade.calc_close_rate_for_roi(roi), now):
             exits |= self._as_gain(roi)
         return exits
 

@@ -26,8 +26,8 @@ class Link:
         self.name: str = setup["name"]
         self.markets = tuple(Market(*row) for row in setup["markets"])
         self.market: Market = self.markets[setup["market"]]
-        self.values_min: dict[Market, float] = dict(zip(self.markets, setup["valuesMin"], strict=True))
-        """The least that an order must be worth at the exchange, or 0."""
+        self.values_min: dict[Market, float] = dict(zip(self.markets, setup.get("valuesMin", ()), strict=False))
+        """For a Freqtrade file: the least that an order must be worth at the exchange, or 0."""
         self._only_venue = self.market.venue if len({each.venue for each in self.markets}) == 1 else None
         self.indicators = Indicators(self.call, self.name_of)
         self.state: dict[str, Any] = {}

@@ -108,7 +108,7 @@ class RemoteLife {
       this.#backlog.onLoaded(loaded);
       this.#hasColumns = loaded.hasColumns === true;
       const { whole, ofCopy } = chooseMarkets(loaded.bars, setup, { venues });
-      this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (answer) => {
+      this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy, loaded), (answer) => {
         const made = answer as Made;
         const words = made.table?.words ?? made.words;
         if (words === undefined) this.#run(loaded, made);

@@ -152,14 +152,16 @@ export function soundReply(reply: unknown): unknown {
   return reply;
 }
 
-export function makeRequest({ name, parameters, market, markets }: AgentSetup): RemoteRequest {
+export function makeRequest({ name, parameters, market, markets }: AgentSetup, loaded: Loaded): RemoteRequest {
   return {
     kind: "make",
     name,
     parameters,
     market: markets.indexOf(market),
     markets: markets.map((each) => marketRow(each)),
-    valuesMin: markets.map(({ instrument }) => instrument.notionalUnitsMin / powerOfTen(instrument.quoteDecimals)),
+    ...(loaded.isFreqtrade === true && {
+      valuesMin: markets.map(({ instrument }) => instrument.notionalUnitsMin / powerOfTen(instrument.quoteDecimals)),
+    }),
   };
 }
 
