@@ -29,7 +29,9 @@ def candles(*closes: float) -> pd.DataFrame:
 
 def played(body: str, data: Any, **options: Any) -> Any:
     markets = data if isinstance(data, dict) else {"BTCUSDT": data}
-    return backtest(write(body, "from datetime import timedelta"), markets, **{"fee": 0, **QUICK, **options})
+    return backtest(
+        write(body, "import zlib; from datetime import timedelta"), markets, **{"fee": 0, **QUICK, **options}
+    )
 
 
 def fills(result: Any) -> list[tuple[int, str, float, float]]:
@@ -189,6 +191,32 @@ def test_the_closes_that_a_backtest_passes_over_change_nothing(pairs: int, more:
     rested, awake = (played(RESTS + more + loop, data, fee=0.001).fills for loop in ("", NEVER_RESTS))
     assert len(awake) > 100
     pd.testing.assert_frame_equal(rested, awake)
+
+
+RUNS_AHEAD = """
+    use_custom_stoploss = position_adjustment_enable = True
+    calls = ""
+    def note(self, *facts): self.calls = str(zlib.crc32(f"{self.calls} {facts}".encode()))
+    def bot_loop_start(self, current_time, **facts): self.note(current_time)
+    def custom_stoploss(self, trade, current_rate, current_profit, **facts):
+        self.note(trade.id, current_rate, trade.max_rate, self.dp.get_analyzed_dataframe(trade.pair, "1h")[1])
+        return 0.006 if current_profit > 0.004 else None
+    def adjust_trade_position(self, trade, current_profit, max_stake, **facts):
+        self.note(round(max_stake, 4))
+        return 100 if current_profit < -0.006 and trade.nr_of_successful_entries < 3 else None
+    def custom_exit(self, current_time, **facts): return current_time.hour == 5 and self.calls
+    def custom_stake_amount(self, **facts): return 100 + int(self.calls) % 900
+"""
+
+
+@pytest.mark.parametrize("pairs", [1, 3])
+def test_the_closes_that_a_backtest_decides_ahead_get_the_same_calls(pairs: int) -> None:
+    """A leverage that the file never uses keeps the engine from promising a plain run."""
+    data = {f"{coin}USDT": walk(1_500, seed) for seed, coin in enumerate(("SOL", "BTC", "ETH")[:pairs])}
+    data["SOLUSDT"] = data["SOLUSDT"].drop(data["SOLUSDT"].index[::97])
+    ahead, in_step = (played(RESTS + RUNS_AHEAD, data, fee=0.001, leverage=each).fills for each in (1, 2))
+    assert len(in_step) > 100
+    pd.testing.assert_frame_equal(ahead, in_step)
 
 
 def test_a_file_with_callbacks_trades_the_days_of_a_share() -> None:

@@ -110,8 +110,8 @@ export class PythonTables implements TableSource {
     this.#choose(parameters, candles);
   }
 
-  computeColumns({ timeoutMs }: CallOptions): void {
-    this.#ask({ kind: "columns" }, { timeoutMs: Math.max(timeoutMs ?? 0, TABLE_MS_MAX) * this.#sent.size });
+  computeColumns({ timeoutMs, isPlain }: CallOptions & { readonly isPlain: boolean }): void {
+    this.#ask({ kind: "columns", isPlain }, { timeoutMs: Math.max(timeoutMs ?? 0, TABLE_MS_MAX) * this.#sent.size });
   }
 
   check({ candles, ...job }: TableJob, depth: CheckDepth): TableOutcomes {

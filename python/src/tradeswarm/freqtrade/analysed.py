@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..strategy.values import Bar, Market, make_tuple
 from ..tables.candles import MarketRows
 from .frames import Frames
 from .trade import time_of
@@ -30,7 +31,7 @@ class Analysed:
         times = market.row_ms
         self.entries: dict[float, int] = dict(zip(times[sides != 0].tolist(), sides[sides != 0].tolist(), strict=True))
         """The side of each candle that signals an entry."""
-        self._entry_times = {side: times[sides == side].tolist() for side in (1, -1)}
+        self._entry_times = list(self.entries)
         self._enter_times = {1: times[enter_long].tolist(), -1: times[enter_short].tolist()}
         """Also of the signals that another one on their row contradicts."""
         self._exit_times = {1: times[exit_long & ~enter_long].tolist(), -1: times[exit_short & ~enter_short].tolist()}
@@ -61,9 +62,9 @@ class Analysed:
             return None
         return self.tag("exit_tag", exit_ms) or "exit_signal"
 
-    def next_entry_ms(self, side: int) -> float:
-        """The next candle that signals such an entry. A backtest uses it only to pass over the closes before."""
-        return _first_from(self._entry_times[side], self._clock.now_ms)
+    def next_entry_ms(self) -> float:
+        """The next candle that signals an entry. A backtest uses it only to pass over the closes before."""
+        return _first_from(self._entry_times, self._clock.now_ms)
 
     def next_exit_ms(self, side: int) -> float:
         return _first_from(self._exit_times[side], self._clock.now_ms)
@@ -73,6 +74,13 @@ class Analysed:
         rows = slice(bisect_left(self._open_ms, from_ms), bisect_left(self._open_ms, self._clock.now_ms))
         highs, lows, closes = self._market.numbers[2:5, rows]
         return (float(highs.max()), float(lows.min()), float(closes[-1])) if len(closes) else None
+
+    def whole_bar(self, market: Market, open_ms: int, close_ms: int) -> Bar | None:
+        """A coming candle, unless it is missing or the last before a gap."""
+        row = bisect_left(self._open_ms, open_ms)
+        if self._open_ms[row : row + 2] != [open_ms, close_ms]:
+            return None
+        return make_tuple(Bar, (market, open_ms, close_ms, *self._market.numbers[1:6, row].tolist(), None))
 
     def tag(self, column: str, open_ms: float) -> str | None:
         value = self._tags[column][bisect_left(self._open_ms, open_ms)] if column in self._tags else None

@@ -2,7 +2,8 @@
 
 import json
 import math
-from collections.abc import Mapping
+import time
+from collections.abc import Collection, Mapping
 from datetime import datetime
 from functools import cached_property
 from typing import Any, ClassVar, NamedTuple
@@ -20,7 +21,7 @@ from .position import TAG_CHARS_MAX, Position, Rules, sendable_stake
 from .protections import Protections
 from .signals import populated, signals_in
 from .table import FreqtradeTable
-from .timeframes import timeframe_to_prev_date
+from .timeframes import timeframe_to_msecs, timeframe_to_prev_date
 from .trade import Order, Trade, restored_trade, time_of
 from .wallets import Wallets
 
@@ -28,6 +29,7 @@ _STATE_CHARS_MAX = 60_000
 """The engine keeps 65,536."""
 _CLOSED_CHARS_MAX = 24_000
 """Of the closed trades. A desk writes its whole state into its journal at each close with a position."""
+_AHEAD_SECONDS_MAX = 0.05
 _EXIT_REASONS = {"stop": "stop_loss", "takeProfit": "roi", "operator": "force_exit"}
 
 
@@ -38,6 +40,13 @@ class _Entry(NamedTuple):
     leverage: float
     tag: str | None
     time_ms: int
+
+
+class _Ahead(NamedTuple):
+    close_ms: int
+    """The last that it has decided."""
+    commands: list[list[object]]
+    """What the open trades have asked for at that close. The engine gets them when it is there."""
 
 
 class FreqtradeBot(Strategy):
@@ -59,6 +68,8 @@ class FreqtradeBot(Strategy):
         listed = dict.fromkeys(market for name in names for market in self.markets if is_named(attrs[market], name))
         self._places = {market: place for place, market in enumerate(listed)}
         """Of the markets that it may enter, in the pair list."""
+        self._in_turn = sorted(self.markets, key=lambda market: market.symbol)
+        """As the engine orders the bars of a close."""
         self._positions: dict[Market, Position] = {}
         self._entries: dict[Market, _Entry] = {}
         self._rows: dict[Market, Analysed] = {}
@@ -66,6 +77,12 @@ class FreqtradeBot(Strategy):
         """True in a backtest, which computes the columns once and saves no state."""
         self._may_rest = False
         """Whether it tells the engine which closes it need not get."""
+        self._may_run_ahead = False
+        """Whether it decides the next closes by itself, for as long as no exit can fill."""
+        self._ahead: _Ahead | None = None
+        """Set while it has decided closes that the engine has not reached."""
+        self._steady_balance: float | None = None
+        """Set while it decides those, since the engine's equity is that of an earlier close."""
         self._filled: dict[Market, Holding] | None = None
         """Where only fills change a holding: those that they have left since the last close."""
         self._fee = 0.0
@@ -90,8 +107,8 @@ class FreqtradeBot(Strategy):
     def _parameter_names(cls) -> list[str]:
         return cls._columns_table._parameter_names()
 
-    def _take_all_candles(self, markets: Mapping[str, MarketRows]) -> None:
-        """A backtest calls it before the start."""
+    def _take_all_candles(self, markets: Mapping[str, MarketRows], *, is_plain: bool) -> None:
+        """A backtest calls it before the start. `is_plain` is that of `computeColumns` in table-source.ts."""
         self._has_all_candles = True
         self._configured.activate()
         wallets, self._own.wallets = self._own.wallets, self._configured.idle_wallets
@@ -101,6 +118,7 @@ class FreqtradeBot(Strategy):
         self._filled = None if is_adjusted else {}
         needs_each_close = self._caller.has("bot_loop_start") or "funding_fees" in names_in(type(self._own))
         self._may_rest = not is_adjusted and not needs_each_close
+        self._may_run_ahead = is_plain and (self._rules.decides_at_each_close or not self._may_rest)
 
     def on_start(self) -> None:
         self._caller.is_logged = not self._has_all_candles
@@ -117,45 +135,101 @@ class FreqtradeBot(Strategy):
                 position.has_seen_close = position.trade.open_ms < self._decided_ms
 
     def on_bars(self, bars: list[Bar]) -> None:
-        self._catch_up()
+        ahead, self._ahead = self._ahead, None
+        if ahead is not None and ahead.commands:
+            assert bars[0].close_ms == ahead.close_ms, "the engine wakes it at the close that it has decided"
+            self._engine_link.posted += ahead.commands
+            self._engine_link.ends_turns = True
+            busy: set[Market] = set()
+        else:
+            self._catch_up()
+            self._see(bars)
+            if self.is_warming_up:
+                return
+            busy = self._begin_close(bars)
+            self._decide_trades(bars, busy)
+        positions, now = self._positions, self._own._now
+        signalled = [
+            bar for bar in bars if bar.market in self._places and bar.open_ms in self._rows[bar.market].entries
+        ]
+        for bar in sorted(signalled, key=lambda bar: (bar.market not in positions, self._places[bar.market])):
+            if bar.market not in busy:
+                self._enter(bar, now)
+        self._save(now)
+        if self._may_run_ahead and positions and not busy:
+            self._run_ahead()
+        else:
+            self._rest(is_unsettled=bool(busy))
+
+    def _see(self, bars: list[Bar]) -> None:
         self._close_ms = close_ms = bars[0].close_ms
-        positions = self._positions
         # A restart plays past candles, of which a trade has seen those up to the last decision.
-        for bar in bars if positions and close_ms > self._decided_ms else ():
-            if (position := positions.get(bar.market)) and position.trade.open_ms < close_ms:
+        for bar in bars if self._positions and close_ms > self._decided_ms else ():
+            if (position := self._positions.get(bar.market)) and position.trade.open_ms < close_ms:
                 position.see(bar)
-        if self.is_warming_up:
-            return
-        now = self._begin(close_ms)
+
+    def _begin_close(self, bars: list[Bar]) -> set[Market]:
+        """Bring the columns and the trades up to date. Return the markets in which an order is still working."""
+        self._begin(self._close_ms)
         if not self._has_all_candles:
-            self._analyse(self._windows, close_ms)
-        rows = self._rows
-        self._frames.now_ms = close_ms
+            self._analyse(self._windows, self._close_ms)
         busy = {order.market for order in self.orders}
         self._entries = {market: entry for market, entry in self._entries.items() if market in busy}
         for bar in bars:
             if bar.market in busy:
                 continue
-            if position := positions.get(bar.market):
+            if position := self._positions.get(bar.market):
                 position.exit_reason = None
             if self._filled is None:
                 self._reconcile(bar, self.holding(bar.market))
             elif bar.market in self._filled:
                 self._reconcile(bar, self._filled.pop(bar.market))
+        return busy
+
+    def _decide_trades(self, bars: list[Bar], busy: Collection[Market]) -> None:
+        now, rows, positions = self._own._now, self._rows, self._positions
+        self._frames.now_ms = self._close_ms
         self._caller.ask("bot_loop_start", None, current_time=now)
         for bar in bars if positions else ():
             if (position := positions.get(bar.market)) and bar.market not in busy and bar.market in rows:
                 position.decide(bar, rows[bar.market], now, min(self._decided_ms, bar.open_ms))
-        signalled = [bar for bar in bars if bar.market in self._places and bar.open_ms in rows[bar.market].entries]
-        for bar in sorted(signalled, key=lambda bar: (bar.market not in positions, self._places[bar.market])):
-            if bar.market not in busy:
-                self._enter(bar, now)
-        self._decided_ms = close_ms
-        self._save(now)
-        self._rest(is_unsettled=bool(busy))
+        self._decided_ms = self._close_ms
+
+    def _run_ahead(self) -> None:
+        """A round trip to the engine takes far longer than a callback, so a backtest decides quiet closes at once."""
+        link, first_ms = self._engine_link, self._close_ms
+        held = [self._positions[market] for market in self._in_turn if market in self._positions]
+        has_orders = any(command[0] != "setExits" for command in link.posted)
+        if has_orders or self._filled or any(each.trade.is_short for each in held):
+            return
+        ranges = [each.quiet_range(self.holding(each.market)) for each in held]
+        entry_ms, length_ms = self._next_entry_ms(), timeframe_to_msecs(self._own.timeframe)
+        sent, link.posted = link.posted, []
+        self._steady_balance = self._balance()
+        # The engine times each handler. Where this loop ends changes no result.
+        deadline = time.monotonic() + _AHEAD_SECONDS_MAX
+        while self._close_ms < entry_ms and not link.posted and time.monotonic() < deadline:
+            open_ms, bars = self._close_ms, []
+            for position, (least, most) in zip(held, ranges, strict=True):
+                bar = self._rows[position.market].whole_bar(position.market, open_ms, open_ms + length_ms)
+                if bar is not None and least < bar.low and bar.high < most:
+                    bars.append(bar)
+            if len(bars) < len(held):
+                break
+            self._see(bars)
+            self._own._now = time_of(self._close_ms)
+            self._decide_trades(bars, ())
+        self._steady_balance = None
+        commands, link.posted = link.posted, sent
+        if self._close_ms > first_ms:
+            self._ahead = _Ahead(self._close_ms, commands)
+            link.rest_until(self._close_ms - 1 if commands else self._close_ms)
 
     def on_fill(self, fill: Fill) -> None:
         market, side = fill.market, 1 if fill.side == "buy" else -1
+        ahead, self._ahead = self._ahead, None
+        if ahead is not None and (ahead.commands or self._engine_link.rested_until_ms != ahead.close_ms):
+            raise RuntimeError(f"{market.symbol} has a fill within the closes that were decided ahead")
         self._catch_up()
         holding = self.holding(market)
         if self._filled is not None:
@@ -208,17 +282,20 @@ class FreqtradeBot(Strategy):
         """Spare a backtest the closes at which no code of the file's would run. A fill ends the rest."""
         if not self._may_rest or is_unsettled or (self._positions and self._rules.decides_at_each_close):
             return
-        rows, positions = self._rows, self._positions
-        times = [each.idle_until_ms(rows[market], self._close_ms) for market, each in positions.items()]
-        for market in self._places if len(positions) < (self._slots or math.inf) else ():
-            if market not in positions and market in rows:
-                times += (rows[market].next_entry_ms(1), rows[market].next_entry_ms(-1))
-        if (until_ms := min(times, default=math.inf)) > self._close_ms:
+        times = [each.idle_until_ms(self._rows[market], self._close_ms) for market, each in self._positions.items()]
+        if (until_ms := min([self._next_entry_ms(), *times])) > self._close_ms:
             self._engine_link.rest_until(until_ms)
+
+    def _next_entry_ms(self) -> float:
+        """The next candle whose signal can open a trade, unless one is closed before."""
+        if len(self._positions) >= (self._slots or math.inf):
+            return math.inf
+        free = (rows for market, rows in self._rows.items() if market not in self._positions)
+        return min((rows.next_entry_ms() for rows in free), default=math.inf)
 
     def _catch_up(self) -> None:
         """After a rest, move on to the last close that the engine has passed over."""
-        if (close_ms := self._engine_link.rested_until_ms) is None:
+        if (close_ms := self._engine_link.rested_until_ms) is None or close_ms <= self._close_ms:
             return
         self._frames.now_ms = close_ms
         for market, position in self._positions.items():
@@ -349,6 +426,8 @@ class FreqtradeBot(Strategy):
 
     def _balance(self) -> float:
         """The equity without what the open trades have gained, or have paid in fees."""
+        if self._steady_balance is not None:
+            return self._steady_balance
         balance = self.equity
         for position in self._positions.values():
             trade = position.trade

@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import Any
 
 from ..strategy.base import Strategy
-from ..strategy.values import Bar, Exits, Market
+from ..strategy.values import Bar, Exits, Holding, Market
 from .analysed import Analysed
 from .caller import Caller
 from .exits import ROI_OFF, STOP_OFF, loss_of, percent, roi_steps
@@ -121,6 +121,12 @@ class Position:
         self.last_rate = close
         trade.max_rate = max(trade.max_rate, high)
         trade.min_rate = min(trade.min_rate, low)
+
+    def quiet_range(self, holding: Holding) -> tuple[float, float]:
+        """A long position's exits cannot fill between these prices, be they the engine's or just on their way."""
+        stops = [each for each in (holding.stop_price, self.sent_stop) if each and each > 0]
+        targets = [each for each in (holding.profit_price, self.sent_target) if each and each > 0]
+        return max(stops, default=0) + self.market.tick, min(targets, default=math.inf) - self.market.tick
 
     def idle_until_ms(self, rows: Analysed, now_ms: float) -> float:
         """No close up to this time can change it."""

@@ -41,7 +41,7 @@ class Link:
         self._rest_ms: float | None = None
         self.posts_commands = False
         """Whether commands go with the next message. They then return 0, and one that is refused fails the strategy."""
-        self._posted: list[list[object]] = []
+        self.posted: list[list[object]] = []
         self._turn = Turn(self.markets)
         self._places = {self.name_of(market): place for place, market in enumerate(self.markets)}
         self._event: Any = None
@@ -139,8 +139,8 @@ class Link:
             reply["crossings"] = self.indicators._take_crossings()
         if self._ladders:
             reply["ladders"] = self._take_ladders()
-        if self._posted:
-            reply["commands"], self._posted = self._posted, []
+        if self.posted:
+            reply["commands"], self.posted = self.posted, []
         if self._rest_ms is not None:
             reply["restsUntilMs"], self._rest_ms = self._rest_ms, None
         if self._state_text != "{}" or self.state != {}:
@@ -178,8 +178,8 @@ class Link:
             reply["crossings"] = self.indicators._take_crossings()
         if self._ladders:
             reply["ladders"] = self._take_ladders()
-        if self._posted:
-            reply["commands"], self._posted = self._posted, []
+        if self.posted:
+            reply["commands"], self.posted = self.posted, []
         result = self._pipe.exchange(reply)
         if "endsTurns" in result:
             self.ends_turns = True
@@ -192,7 +192,7 @@ class Link:
         self._has_commanded = True
         if not self.posts_commands:
             return self.call(name, *given)
-        self._posted.append([camel(name), *given])
+        self.posted.append([camel(name), *given])
         self.ends_turns = True
         return 0
 

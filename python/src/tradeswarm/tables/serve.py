@@ -83,7 +83,7 @@ class TableServer:
         if request["kind"] == "candles":
             return self._take_candles(request)
         if request["kind"] == "columns":
-            self.bot._take_all_candles(self._markets)
+            self.bot._take_all_candles(self._markets, is_plain=request["isPlain"])
             return {}
         table = self._table(request["parameters"])
         match request["kind"]:

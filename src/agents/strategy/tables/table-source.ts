@@ -71,8 +71,11 @@ export interface TableSource {
   weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable;
   /** Hands over all markets of the run, so that the function can read the others. */
   offer(parameters: unknown, candles: readonly Candles[]): void;
-  /** Has the strategy with handlers that was made last compute its columns from the markets that were offered. */
-  computeColumns(options: CallOptions): void;
+  /**
+   * Has the strategy with handlers that was made last compute its columns from the markets that were offered.
+   * `isPlain` promises that only an order or an exit within a candle's range can change a long position or the cash.
+   */
+  computeColumns(options: CallOptions & { readonly isPlain: boolean }): void;
   /** Computes the tables again on what a desk would see. */
   check(job: TableJob, depth: CheckDepth): TableOutcomes;
   /** Asks a Freqtrade file about the backtest that has just ended. See src/runs/freqtrade/why.ts. */
