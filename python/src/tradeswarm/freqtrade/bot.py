@@ -125,7 +125,8 @@ class FreqtradeBot(Strategy):
         if not (state := self.state):
             return
         self._decided_ms, self._trades.count = state["decided_ms"], state["count"]
-        self._trades.closed[:] = map(restored_trade, state["closed"])
+        for saved in state["closed"]:
+            self._trades.add_closed(restored_trade(saved))
         self._own._locks.restore(state["locks"])
         for market, pair in self._pairs.items():
             if pair in state["entries"]:
@@ -420,7 +421,7 @@ class FreqtradeBot(Strategy):
         trade.exit_reason = reason
         trade.amount = trade.orders[-1].amount
         del self._trades.open[trade.pair]
-        self._trades.closed.append(trade)
+        self._trades.add_closed(trade)
         if self._protections is not None:
             self._protections.after_exit(self._trades.closed, own._locks, own._now, self._balance())
 

@@ -86,7 +86,12 @@ class Trades:
         """By pair."""
         self.closed: list[Trade] = []
         """In the order in which they were closed."""
+        self.closed_by_pair: dict[str, list[Trade]] = {}
         self.count = 0
+
+    def add_closed(self, trade: Trade) -> None:
+        self.closed.append(trade)
+        self.closed_by_pair.setdefault(trade.pair, []).append(trade)
 
 
 class _Lists(type):
@@ -103,9 +108,9 @@ class _Lists(type):
         close_date: datetime | None = None,
     ) -> list[Trade]:
         trades = cls._present
-        found = [*(() if is_open else trades.closed), *(trades.open.values() if is_open in (None, True) else ())]
-        if pair:
-            found = [each for each in found if each.pair == pair]
+        found = [] if is_open else list(trades.closed_by_pair.get(pair, ()) if pair else trades.closed)
+        if is_open in (None, True):
+            found += [each for each in trades.open.values() if not pair or each.pair == pair]
         if open_date:
             found = [each for each in found if each.open_date > open_date]
         if close_date:
