@@ -1,10 +1,13 @@
 """Files in Freqtrade's style that need pandas alone, and the command line to run them with."""
 
+import os
 import subprocess
 import sys
 import textwrap
 from pathlib import Path
 
+WITH_THIS_PYTHON = {**os.environ, "TRADESWARM_PYTHON": sys.executable}
+"""For a command that Node starts, which would take the first Python of the path."""
 MARKET_ORDERS = (
     'order_types = {"entry": "market", "exit": "market", "stoploss": "market", "stoploss_on_exchange": True}'
 )

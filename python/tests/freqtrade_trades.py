@@ -8,6 +8,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pandas as pd
+from freqtrade_files import WITH_THIS_PYTHON
 
 ROOT = Path(__file__).parents[2]
 FILES = ROOT / "test/freqtrade"
@@ -90,6 +91,6 @@ def side_by_side(theirs: pd.DataFrame, ours: pd.DataFrame, timeframe: str) -> pd
 
 
 def _run(command: list[str], folder: Path) -> str:
-    ended = subprocess.run(command, cwd=folder, text=True, capture_output=True, check=False)
+    ended = subprocess.run(command, cwd=folder, env=WITH_THIS_PYTHON, text=True, capture_output=True, check=False)
     assert ended.returncode == 0, ended.stderr
     return ended.stdout

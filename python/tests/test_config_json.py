@@ -8,7 +8,7 @@ from subprocess import DEVNULL, check_output
 
 import pandas as pd
 import pytest
-from freqtrade_files import run, start, write
+from freqtrade_files import WITH_THIS_PYTHON, run, start, write
 from notebook_parts import walk
 
 import tradeswarm
@@ -237,7 +237,7 @@ def test_sweeps_of_programs_take_the_file_and_keep_no_secret_of_one_that_it_adds
         console.log(JSON.stringify(await sweep({json.dumps({**call, "workers": 1, "runs": "runs"})})));
     """
     Path("sweep.mjs").write_text(script)
-    printed = check_output(["node", "sweep.mjs"], text=True)
+    printed = check_output(["node", "sweep.mjs"], text=True, env=WITH_THIS_PYTHON)
     result = tradeswarm.sweep("Mine.py", "data", config="my.json", vary={"max_open_trades": [1, 3]}, workers=1)
     assert result.variants["score"].max() == pytest.approx(json.loads(printed)["best"]["score"])
     assert "no candles for them: DOT/USDT" in printed

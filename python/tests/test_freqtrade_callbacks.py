@@ -219,6 +219,18 @@ def test_the_closes_that_a_backtest_decides_ahead_get_the_same_calls(pairs: int)
     pd.testing.assert_frame_equal(ahead, in_step)
 
 
+def test_a_stop_that_thin_volume_leaves_unfinished_sells_on_above_its_price() -> None:
+    rows = candles(100, 100, 49, 60, 60, 60, 60, 60)
+    rows.loc[rows.index[3:], ["open", "low"]] = 60
+    rows.loc[rows.index[2:], "volume"] = 40
+    body = f"{ENTERS_FIRST}\n    def custom_exit(self, **facts): return self.stoploss > 0"
+    assert fills(played(body, rows, volume_share=0.1))[1:] == [
+        (2, "sell", 4, 50),
+        (3, "sell", 4, 60),
+        (4, "sell", 2, 60),
+    ]
+
+
 def test_a_file_with_callbacks_trades_the_days_of_a_share() -> None:
     days = candles(100, 100, 110, 120).set_axis(pd.date_range("2024-01-02", periods=4, tz="America/New_York"))
     body = f"""{ENTERS_FIRST}

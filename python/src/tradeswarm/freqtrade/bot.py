@@ -137,6 +137,8 @@ class FreqtradeBot(Strategy):
 
     def on_bars(self, bars: list[Bar]) -> None:
         ahead, self._ahead = self._ahead, None
+        # Exits that were set at a fill may lie beyond the close, and then they trade at the next opening.
+        has_fills = any(market in self._positions for market in self._filled or ())
         if ahead is not None and ahead.commands:
             assert bars[0].close_ms == ahead.close_ms, "the engine wakes it at the close that it has decided"
             self._engine_link.posted += ahead.commands
@@ -157,7 +159,7 @@ class FreqtradeBot(Strategy):
             if bar.market not in busy:
                 self._enter(bar, now)
         self._save(now)
-        if self._may_run_ahead and positions and not busy:
+        if self._may_run_ahead and positions and not busy and not has_fills:
             self._run_ahead()
         else:
             self._rest(is_unsettled=bool(busy))
@@ -201,7 +203,7 @@ class FreqtradeBot(Strategy):
         link, first_ms = self._engine_link, self._close_ms
         held = [self._positions[market] for market in self._in_turn if market in self._positions]
         has_orders = any(command[0] != "setExits" for command in link.posted)
-        if has_orders or self._filled or any(each.trade.is_short for each in held):
+        if has_orders or self._filled or any(each.trade.is_short or each.is_being_sold for each in held):
             return
         ranges = [each.quiet_range(self.holding(each.market)) for each in held]
         entry_ms, length_ms = self._next_entry_ms(), timeframe_to_msecs(self._own.timeframe)
@@ -260,6 +262,7 @@ class FreqtradeBot(Strategy):
             position.set_first_stop()
         is_closed = trade.amount < market.lot * market.multiplier / 2
         position.last_sale = None if side == trade.side else _reason_of(fill, trade)
+        position.is_being_sold |= side != trade.side and (fill.exit is not None or fill.leaves_qty > 0)
         if is_closed:
             self._close(market, _reason_of(fill, trade))
         if is_closed or fill.leaves_qty == 0:

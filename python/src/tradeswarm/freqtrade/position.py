@@ -67,6 +67,8 @@ class Position:
         self.last_rate = trade.open_rate
         self.last_sale: str | None = None
         """The reason of an exit that has filled since the last close. It may have left only dust."""
+        self.is_being_sold = False
+        """Whether the engine has begun to close it, and so may sell the rest at any price."""
         self.has_seen_close = False
         self.exit_reason: str | None = None
         """Set if its closing order has been sent at this close."""
@@ -132,7 +134,7 @@ class Position:
         """No close up to this time can change it."""
         rules, trade = self._rules, self.trade
         # The take-profit is sent anew at the first close if the fill has not done that.
-        if rules.decides_at_each_close or self.is_leaving or math.isnan(self.sent_target):
+        if rules.decides_at_each_close or self.is_being_sold or math.isnan(self.sent_target):
             return now_ms
         begins_ms = [ms for age, _ in rules.steps if (ms := trade.open_ms + 60_000 * age) > now_ms]
         return min(rows.next_exit_ms(trade.side), min(begins_ms, default=math.inf) - 1)
@@ -261,6 +263,7 @@ class Position:
     def _leave(self, reason: str) -> None:
         rules, trade = self._rules, self.trade
         self.exit_reason = reason
+        self.is_being_sold = True
         rules.engine.close(self.market, tag=reason[:TAG_CHARS_MAX])
         rules.strategy.wallets.count_order(-trade.stake_amount, trade.calc_profit(self.last_rate))
 
