@@ -220,8 +220,8 @@ def test_the_closes_that_a_backtest_decides_ahead_get_the_same_calls(pairs: int)
 
 
 def test_a_stop_that_thin_volume_leaves_unfinished_sells_on_above_its_price() -> None:
-    rows = candles(100, 100, 49, 60, 60, 60, 60, 60)
-    rows.loc[rows.index[3:], ["open", "low"]] = 60
+    rows = candles(100, 100, 60, 60, 60, 60, 60, 60)
+    rows.loc[rows.index[2], "low"] = 49
     rows.loc[rows.index[2:], "volume"] = 40
     body = f"{ENTERS_FIRST}\n    def custom_exit(self, **facts): return self.stoploss > 0"
     assert fills(played(body, rows, volume_share=0.1))[1:] == [
