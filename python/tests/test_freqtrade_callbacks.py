@@ -78,6 +78,14 @@ def test_a_custom_stop_only_tightens_and_no_confirmation_holds_it_back() -> None
     assert fills(played(body, candles(100, 110, 120, 125, 100, 100))) == [(1, "buy", 10, 100), (4, "sell", 10, 108)]
 
 
+def test_a_stop_in_the_candle_of_the_entry_draws_no_warning_of_a_stop_beyond_the_price() -> None:
+    result = played(
+        f"{ENTERS_FIRST}\n    def custom_exit(self, **facts): return self.stoploss > 0", candles(100, 40, 40)
+    )
+    assert fills(result) == [(1, "buy", 10, 100), (1, "sell", 10, 50)]
+    assert "beyond the price" not in str(result.summary["findings"])
+
+
 def test_an_roi_of_zero_rests_in_the_candle_of_the_entry() -> None:
     body = f"{ENTERS_FIRST}\n    minimal_roi = {{0: 0}}\n    def custom_exit(self, **facts): return self.stoploss > 0"
     assert [hour for hour, *_ in fills(played(body, candles(100, 110, 110), fee=0.001))] == [1, 1]
@@ -229,6 +237,15 @@ def test_a_stop_that_thin_volume_leaves_unfinished_sells_on_above_its_price() ->
         (3, "sell", 4, 60),
         (4, "sell", 2, 60),
     ]
+
+
+@pytest.mark.parametrize(("hour", "volume"), [(1, 100), (2, 0.001)])
+def test_a_stop_that_finds_no_volume_sells_in_the_next_candle(hour: int, volume: float) -> None:
+    """In the candle of the entry, that order has taken all of it."""
+    rows = candles(*[100] * 7)
+    rows.loc[rows.index[hour], ["low", "volume"]] = (49, volume)
+    body = f"{ENTERS_FIRST}\n    def custom_exit(self, **facts): return self.stoploss > 0"
+    assert fills(played(body, rows, volume_share=0.1, lot=0.001))[1:] == [(hour + 1, "sell", 10, 100)]
 
 
 def test_a_file_with_callbacks_trades_the_days_of_a_share() -> None:

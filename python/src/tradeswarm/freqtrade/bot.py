@@ -137,8 +137,6 @@ class FreqtradeBot(Strategy):
 
     def on_bars(self, bars: list[Bar]) -> None:
         ahead, self._ahead = self._ahead, None
-        # Exits that were set at a fill may lie beyond the close, and then they trade at the next opening.
-        has_fills = any(market in self._positions for market in self._filled or ())
         if ahead is not None and ahead.commands:
             assert bars[0].close_ms == ahead.close_ms, "the engine wakes it at the close that it has decided"
             self._engine_link.posted += ahead.commands
@@ -159,7 +157,7 @@ class FreqtradeBot(Strategy):
             if bar.market not in busy:
                 self._enter(bar, now)
         self._save(now)
-        if self._may_run_ahead and positions and not busy and not has_fills:
+        if self._may_run_ahead and positions and not busy:
             self._run_ahead()
         else:
             self._rest(is_unsettled=bool(busy))
@@ -268,7 +266,7 @@ class FreqtradeBot(Strategy):
         if is_closed or fill.leaves_qty == 0:
             self._caller.ask("order_filled", None, pair=trade.pair, trade=trade, order=order, current_time=now)
             if not is_closed and not position.is_leaving and not self.is_warming_up and holding.qty != 0:
-                position.after_fill(fill.price, self._rows.get(market), now)
+                position.after_fill(fill.price, self._rows.get(market), now, is_at_close=self._has_all_candles)
         if self._has_all_candles and self._protections is not None:
             self._note_locked_entries(now)
         self._save(now)
@@ -353,6 +351,7 @@ class FreqtradeBot(Strategy):
             position.see(bar)
         position.trade.amount = amount
         position.last_sale = None
+        position.note_stop(holding.stop_price or math.nan, bar.high, bar.low)
 
     def _enter(self, bar: Bar, now: datetime) -> None:
         own, caller, market, rate = self._own, self._caller, bar.market, bar.close

@@ -123,6 +123,11 @@ class Position:
         self.last_rate = close
         trade.max_rate = max(trade.max_rate, high)
         trade.min_rate = min(trade.min_rate, low)
+        self.note_stop(self.sent_stop, high, low)
+
+    def note_stop(self, stop: float, high: float, low: float) -> None:
+        """A stop that these prices have reached has fired, even if it has found no volume yet."""
+        self.is_being_sold |= high >= stop - self.market.tick if self.trade.is_short else low <= stop + self.market.tick
 
     def quiet_range(self, holding: Holding) -> tuple[float, float]:
         """A long position's exits cannot fill between these prices, be they the engine's or just on their way."""
@@ -133,7 +138,7 @@ class Position:
     def idle_until_ms(self, rows: Analysed, now_ms: float) -> float:
         """No close up to this time can change it."""
         rules, trade = self._rules, self.trade
-        # The take-profit is sent anew at the first close if the fill has not done that.
+        # After a fill, the exits are sent anew at the next close.
         if rules.decides_at_each_close or self.is_being_sold or math.isnan(self.sent_target):
             return now_ms
         begins_ms = [ms for age, _ in rules.steps if (ms := trade.open_ms + 60_000 * age) > now_ms]
@@ -160,8 +165,8 @@ class Position:
                 rules.moved_stops.append((self.market.symbol, trade.open_ms, bar.open_ms, trade.stop_loss))
         self._protect(rows, now)
 
-    def after_fill(self, rate: float, rows: Analysed | None, now: datetime) -> None:
-        """For a whole order that leaves the position open."""
+    def after_fill(self, rate: float, rows: Analysed | None, now: datetime, *, is_at_close: bool) -> None:
+        """For a whole order that leaves the position open. A backtest tells of it only when its candle has closed."""
         trade = self.trade
         self.last_rate = rate
         self._is_adding = False
@@ -170,7 +175,7 @@ class Position:
         # After a restart, the columns come with the next close.
         if rows is not None:
             self._move_stop_at_fill(now)
-            self._protect(rows, now)
+            self._protect(rows, now, waits_for_close=is_at_close)
 
     def _move_stop_at_fill(self, now: datetime) -> None:
         if self._rules.stops_after_fill:
@@ -309,7 +314,7 @@ class Position:
         ticks = rate * (1 - side * abs(distance) / self.trade.leverage) / tick
         return max(0.0, round(side * math.ceil(side * ticks - 1e-6) * tick, 12))
 
-    def _protect(self, rows: Analysed, now: datetime) -> None:
+    def _protect(self, rows: Analysed, now: datetime, *, waits_for_close: bool = False) -> None:
         """Hand the stop and the take-profit to the engine, where they work without this process."""
         trade, tick = self.trade, self.market.tick
         stop = trade.stop_loss if self._has_stop() else 0.0
@@ -319,6 +324,10 @@ class Position:
         roi = self._roi(rows, now)
         target = self._target(roi, now)
         if self.is_leaving:
+            return
+        if waits_for_close:
+            # The same candle may have ended the trade. If it has not, that close sends the exits.
+            self.sent_target = math.nan
             return
         changes: dict[str, Any] = {}
         # A callback may move a stop, but none takes it away.
