@@ -59,7 +59,7 @@ async function findingsOf(path: string, groups: readonly Group[], scenario: Scen
       const lacksLimit = isTable && (declared.slots ?? Infinity) < positionsMaxOf(scenario, group);
       const text = `it is not applied until the desk has the limit positionsMax at ${declared.slots}`;
       const ofSlots = lacksLimit ? [{ setting: "max_open_trades", text, changesTrades: true }] : [];
-      return differenceFindings({ ...declared, differences: [...declared.differences, ...ofSlots] }, { barMs });
+      return differenceFindings({ ...declared, differences: [...declared.differences, ...ofSlots] }, barMs);
     });
   } finally {
     remoteOf(create)?.close();

@@ -18,7 +18,6 @@ export interface FreqtradeFile {
   readonly otherPairs: readonly string[];
   /** The most that its callback asks for in futures; 1 without one. */
   readonly leverage: number;
-  readonly canShort: boolean;
   readonly parameters: readonly DeclaredParameter[];
   readonly differences: readonly Difference[];
 }
@@ -40,14 +39,6 @@ export interface Difference {
   readonly changesTrades: boolean;
   /** It does not hold if this time is a whole number of the run's bars. */
   readonly unlessBarsDivideMs?: number;
-}
-
-/** What a run has been given. */
-export interface RunTerms {
-  readonly parameters: Readonly<Record<string, unknown>>;
-  /** The most that it can hold at once, by its limits or its markets. */
-  readonly positionsMax: number;
-  readonly barMs: number;
 }
 
 /**
@@ -89,9 +80,9 @@ function configDifferences({ leverage }: FreqtradeFile, parameters: unknown): Di
 }
 
 /** Each difference that holds in a run. Those that change live trades are warnings, and the rest are notes. */
-export function differenceFindings(file: FreqtradeFile | undefined, terms: Pick<RunTerms, "barMs">): Finding[] {
+export function differenceFindings(file: FreqtradeFile | undefined, barMs: number): Finding[] {
   return (file?.differences ?? [])
-    .filter(({ unlessBarsDivideMs }) => unlessBarsDivideMs === undefined || unlessBarsDivideMs % terms.barMs !== 0)
+    .filter(({ unlessBarsDivideMs }) => unlessBarsDivideMs === undefined || unlessBarsDivideMs % barMs !== 0)
     .map(({ setting, text, changesTrades }) => ({
       check: FREQTRADE,
       severity: changesTrades ? "warning" : "note",

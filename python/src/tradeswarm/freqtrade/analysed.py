@@ -11,12 +11,12 @@ import pandas as pd
 
 from ..strategy.values import Bar, Market, make_tuple
 from ..tables.candles import MarketRows
+from ..tables.signals import FLAGS
 from .frames import Frames
 from .trade import time_of
 
 _SHOWN_ROWS_MAX = 1_000
 """Freqtrade's callbacks see no more."""
-_FLAGS = ("enter_long", "exit_long", "enter_short", "exit_short")
 
 
 class Analysed:
@@ -25,7 +25,7 @@ class Analysed:
     def __init__(self, frame: pd.DataFrame, signals: dict[str, Any], market: MarketRows, clock: Frames) -> None:
         """`signals` has the flags and tags, as `signals_in` reads them. `clock` knows the last close."""
         never = np.zeros(len(frame), bool)
-        self.flags = [signals[name].to_numpy() if name in signals else never for name in _FLAGS]
+        self.flags = [signals[name].to_numpy() if name in signals else never for name in FLAGS]
         enter_long, exit_long, enter_short, exit_short = self.flags
         sides = (enter_long & ~exit_long & ~enter_short).astype(int) - (enter_short & ~exit_short & ~enter_long)
         times = market.row_ms

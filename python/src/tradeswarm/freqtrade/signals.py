@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 
 from ..tables.candles import MarketRows, Numbers
+from ..tables.signals import FLAGS, PRICES, TAGS
 from .frames import Frames, openings
 from .informative import with_informatives
 from .interface import IStrategy
@@ -16,32 +17,29 @@ from .refusals import refusals_kept
 from .timeframes import timeframe_of, timeframe_to_seconds
 
 PRICE_COLUMNS = ("open", "high", "low", "close")
-_FLAGS = ("enter_long", "exit_long", "enter_short", "exit_short")
-_TAGS = ("enter_tag", "exit_tag")
 _OLD_NAMES = {"enter_long": {"buy": "enter_long", "buy_tag": "enter_tag"}, "exit_long": {"sell": "exit_long"}}
 """They count only in a frame without that flag."""
-_PRICES = ("stop_price", "profit_price")
-"""In a table these set an entry's exits. To Freqtrade they are columns like any other."""
 
 
 def signals_in(strategy: IStrategy, frame: pd.DataFrame, candles: pd.DataFrame) -> dict[str, Any]:
     """The flags and tags in the frame that `populated` has made of the candles."""
-    named = {*_FLAGS, *_TAGS, *(old for names in _OLD_NAMES.values() for old in names)}
+    named = {*FLAGS, *TAGS, *(old for names in _OLD_NAMES.values() for old in names)}
     columns = {str(name): frame[name].set_axis(candles.index) for name in frame.columns if name in named}
     for flag, old_names in _OLD_NAMES.items():
         if flag not in columns:
             columns |= {new: columns.pop(old) for old, new in old_names.items() if old in columns}
-    tags = {name: columns.pop(name) for name in _TAGS if name in columns}
-    flags = _flags(strategy, {name: columns.pop(name) for name in _FLAGS if name in columns}, candles.index)
+    tags = {name: columns.pop(name) for name in TAGS if name in columns}
+    flags = _flags(strategy, {name: columns.pop(name) for name in FLAGS if name in columns}, candles.index)
     return {**flags, **tags}
 
 
 def numbers_in(frame: pd.DataFrame, candles: pd.DataFrame) -> dict[str, Any]:
     """The further columns of numbers, for plots and for the check of look-ahead."""
+    # In a table, those of `PRICES` set an entry's exits. To Freqtrade they are columns like any other.
     return {
-        f"{name} (column)" if name in _PRICES else str(name): column.set_axis(candles.index)
+        f"{name} (column)" if name in PRICES else str(name): column.set_axis(candles.index)
         for name, column in frame.items()
-        if name not in candles.columns and name not in (*_FLAGS, *_TAGS) and pd.api.types.is_numeric_dtype(column)
+        if name not in candles.columns and name not in (*FLAGS, *TAGS) and pd.api.types.is_numeric_dtype(column)
     }
 
 
@@ -82,7 +80,7 @@ def populated(
     with refusals_kept():
         frame = with_informatives(strategy, frame, metadata["pair"])
         frame = _checked(strategy, "populate_indicators", strategy.populate_indicators(frame, metadata), dates)
-        for name, tag in zip(("populate_entry_trend", "populate_exit_trend"), _TAGS, strict=True):
+        for name, tag in zip(("populate_entry_trend", "populate_exit_trend"), TAGS, strict=True):
             frame[tag] = ""
             frame = _checked(strategy, name, getattr(strategy, name)(frame, metadata), dates)
     if len(frame) == len(dates):
@@ -113,12 +111,12 @@ def _flags(strategy: IStrategy, columns: dict[str, Any], index: pd.Index[Any]) -
     """Only 1 is a signal. An exit signal that is not used still holds back an entry on its row."""
     never = pd.Series(False, index)
     enter_long, exit_long, enter_short, exit_short = (
-        _is_one(columns[name]) if name in columns else never for name in _FLAGS
+        _is_one(columns[name]) if name in columns else never for name in FLAGS
     )
     if not strategy.can_short:
         enter_short = exit_short = never
     if strategy.use_exit_signal:
-        flags = dict(zip(_FLAGS, (enter_long, exit_long, enter_short, exit_short), strict=True))
+        flags = dict(zip(FLAGS, (enter_long, exit_long, enter_short, exit_short), strict=True))
     else:
         flags = {
             "enter_long": enter_long & ~exit_long & ~enter_short,

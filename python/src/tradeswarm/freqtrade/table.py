@@ -110,7 +110,7 @@ class FreqtradeTable(TableStrategy):
             "otherPairs": other_pairs_of(strategy),
             "leverage": leverage_of(strategy),
         }
-        facts = {"interval": self.bars.interval, "canShort": bool(strategy.can_short), **needs}
+        facts = {"interval": self.bars.interval, **needs}
         return {
             "freqtrade": {"name": type(self).__name__, **facts, "parameters": parameters, "differences": differences}
         }
