@@ -18,6 +18,8 @@ import type { AskModel } from "./model-calls/answers.ts";
 export interface BacktestOptions extends StageOptions {
   /** Set if an adviser has a model. */
   readonly askModel?: AskModel | undefined;
+  /** The number of a further run of `--repeat`, whose questions are asked anew. The first run has none. */
+  readonly repeat?: number | undefined;
   /** In place of the columns that came with the bars. */
   readonly openColumn?: OpenColumn | undefined;
   /** Receives the tables of the strategy, or of each member that is one. */

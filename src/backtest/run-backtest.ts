@@ -111,7 +111,7 @@ export async function runWithServices(
   const outside = new Outside(services ?? {});
   const recall = recaller(earlier);
   const ask = (question: BarQuestion): Promise<RecordedAnswer> => {
-    if (question.isAdvice === true) return askAdviser(options.askModel, question);
+    if (question.isAdvice === true) return askAdviser(options.askModel, question, options.repeat);
     return services === undefined ? refuseNew(question) : askService(outside, question);
   };
   const answers: RecordedAnswer[] = [];

@@ -31,29 +31,33 @@ export class AnswerCache {
     return this.#answers.damaged;
   }
 
-  get(request: ModelRequest): ModelAnswer | undefined {
-    const known = this.#answers.get(requestKeyOf(request));
+  get(request: ModelRequest, repeat?: number): ModelAnswer | undefined {
+    const known = this.#answers.get(requestKeyOf(request, repeat));
     if (known !== undefined) this.hits++;
     return known;
   }
 
   /** Keeps replies, and refusals or cut replies that were paid for. An outage or a refused key is tried again. */
-  keep(request: ModelRequest, answer: ModelAnswer): ModelAnswer {
+  keep(request: ModelRequest, answer: ModelAnswer, repeat?: number): ModelAnswer {
     this.misses++;
     const isKept =
       "reply" in answer ||
       (FAILURES[answer.failure.kind] === "single" && answer.usage !== null && tokensOf(answer.usage) > 0);
-    if (isKept && request.model.provider !== "standIn") this.#answers.set(requestKeyOf(request), answer);
+    if (isKept && request.model.provider !== "standIn") this.#answers.set(requestKeyOf(request, repeat), answer);
     return answer;
   }
 }
 
-/** Of all that can change the answer. */
-export function requestKeyOf(request: ModelRequest): string {
+/** A hash of all that can change the answer. @param repeat the number of a further run of `--repeat`, which asks anew */
+export function requestKeyOf(request: ModelRequest, repeat?: number): string {
   const { provider, name, baseUrl, effort, temperature, outputTokensMax, strict } = request.model;
   const model = [provider, name, baseUrl, effort, temperature, outputTokensMax, strict];
   const tools = TOOL_HASHES.get(request.tools) ?? hash("sha256", JSON.stringify(request.tools));
   TOOL_HASHES.set(request.tools, tools);
   const messages = request.messages.map((each) => (each.role === "user" ? hash("sha256", each.text) : each));
-  return hash("sha256", JSON.stringify({ ...request, model, tools, messages, timeoutMs: undefined }), "base64url");
+  return hash(
+    "sha256",
+    JSON.stringify({ ...request, model, tools, messages, timeoutMs: undefined, repeat }),
+    "base64url",
+  );
 }

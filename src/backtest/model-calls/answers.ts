@@ -17,7 +17,7 @@ export interface BarQuestion extends Omit<Question, "actor"> {
 }
 
 /** Answers the requests of a command's advisers, from its one cache and under its one cap. */
-export type AskModel = (request: ModelRequest) => Promise<ModelAnswer>;
+export type AskModel = (request: ModelRequest, repeat?: number) => Promise<ModelAnswer>;
 
 /** A run that may only repeat answers has a new question for a model. */
 export class NewQuestion extends UserError {}
@@ -33,11 +33,15 @@ export interface RecordedAnswer {
 }
 
 /** @throws {UserError} if the model stops the run, or the command has none to offer */
-export async function askAdviser(askModel: AskModel | undefined, question: BarQuestion): Promise<RecordedAnswer> {
+export async function askAdviser(
+  askModel: AskModel | undefined,
+  question: BarQuestion,
+  repeat?: number,
+): Promise<RecordedAnswer> {
   if (askModel === undefined)
     throw new UserError("advisers can ask a model only in backtest, sweep and stress, which cap its cost");
   const { key = keyOf(question), askedNs, latencyNs = 0 } = question;
-  const whole = await askModel(question.request as ModelRequest);
+  const whole = await askModel(question.request as ModelRequest, repeat);
   // A provider's own content matters only in a conversation.
   const answer = "reply" in whole ? { ...whole, reply: { text: whole.reply.text, calls: [] } } : whole;
   return { key, askedNs, latencyNs, content: { answer }, isAdvice: true };

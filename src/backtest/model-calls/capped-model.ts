@@ -76,17 +76,17 @@ export class CappedModel {
   }
 
   /** For an AI trader. @throws {ModelStop} at the cap, at an interrupt, or if the provider keeps failing */
-  async answer(request: ModelRequest): Promise<ModelAnswer> {
+  async answer(request: ModelRequest, repeat?: number): Promise<ModelAnswer> {
     if (request.model.provider === "standIn") return modelService(request, NEVER);
-    return (await this.known(request)) ?? this.#buyAndKeep(request, "trader");
+    return (await this.known(request, repeat)) ?? this.#buyAndKeep(request, "trader", repeat);
   }
 
   /** For advisers, of which many may ask at a time. They need no tools, and hear of a timeout. @throws {ModelStop} */
-  readonly advise = async (request: ModelRequest): Promise<ModelAnswer> => {
-    const key = requestKeyOf(request);
+  readonly advise = async (request: ModelRequest, repeat?: number): Promise<ModelAnswer> => {
+    const key = requestKeyOf(request, repeat);
     const earlier = this.#failed.get(key) ?? this.#buying.get(key);
     if (earlier !== undefined) return earlier;
-    const coming = this.known(request).then((known) => known ?? this.#buyAndKeep(request, "adviser"));
+    const coming = this.known(request, repeat).then((known) => known ?? this.#buyAndKeep(request, "adviser", repeat));
     this.#buying.set(key, coming);
     try {
       const answer = await coming;
@@ -105,8 +105,8 @@ export class CappedModel {
   }
 
   /** The cached answer, which counts towards the cap from now on. */
-  async known(request: ModelRequest): Promise<ModelAnswer | undefined> {
-    const known = (await this.#open()).get(request);
+  async known(request: ModelRequest, repeat?: number): Promise<ModelAnswer | undefined> {
+    const known = (await this.#open()).get(request, repeat);
     if (known === undefined || this.#counted.has(known)) return known;
     if (this.#options.isUnwanted?.(request, known) === true) return undefined;
     this.#count(this.cached, request.model, known.usage ?? worstUsage(request));
@@ -125,11 +125,11 @@ export class CappedModel {
     this.#probed.add(key);
   }
 
-  async #buyAndKeep(request: ModelRequest, asker: Asker): Promise<ModelAnswer> {
+  async #buyAndKeep(request: ModelRequest, asker: Asker, repeat: number | undefined): Promise<ModelAnswer> {
     const cache = await this.#open();
     const onKept = this.#options.onBuying?.();
     try {
-      const answer = cache.keep(request, await this.#buy(request, asker));
+      const answer = cache.keep(request, await this.#buy(request, asker), repeat);
       this.#counted.add(answer);
       return answer;
     } finally {
