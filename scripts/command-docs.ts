@@ -12,7 +12,7 @@ const EXIT_CODES: { readonly [Name in keyof typeof ExitCode]: string } = {
   failed: "A check failed, or an actor: the replay differs, the journal is corrupt, an agent threw.",
   usage: "The command line, the scenario or a file is not right. Nothing was written.",
   inconclusive:
-    "Nothing was found wrong, but not everything could be proven: the journal is torn, or has no end; a desk's model never answered.",
+    "Nothing was found wrong, but not everything could be proven: the journal is torn, or has no end; a desk's model gave no usable answer.",
   interrupted: "Ctrl-C, or SIGTERM. What was recorded until then is whole.",
 };
 

@@ -105,7 +105,7 @@ function count(totals: DecisionTotals, event: DecisionEvent): void {
       if (event.isPriceUnknown) totals.isPriceUnknown = true;
       break;
     case "call":
-      if (event.adviser === undefined) totals.hasAnswered = true;
+      if (event.adviser === undefined && event.result["status"] !== "invalid") totals.hasAnswered = true;
       if (event.result["status"] === "denied" || event.result["status"] === "invalid") totals.refusedCalls++;
       break;
     case "ended":

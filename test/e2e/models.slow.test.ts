@@ -60,7 +60,7 @@ test("a run in which every request fails says so, and exits with 1", async () =>
   const { code, stdout, stderr } = await place.run("run", scenario(model));
   expect(code).toBe(1);
   expect(stderr).toContain("alert modelDown, trader");
-  expect(stdout).toContain("never answered");
+  expect(stdout).toContain("gave no usable answer");
   expect(stdout).not.toContain("entry rule");
 });
 

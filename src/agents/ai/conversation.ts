@@ -2,14 +2,16 @@ import { formatDuration } from "../../core/duration.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Facts } from "../decision-event.ts";
+import { replyParts } from "./answers/reply-parts.ts";
+import { hasCallAsText } from "./final-answer.ts";
 import type { MeteredModel } from "./metered-model.ts";
-import type { ModelAnswer, ModelFailure, ModelMessage, ModelRequest, ToolCall } from "./model-protocol.ts";
+import type { ModelAnswer, ModelFailure, ModelMessage, ModelReply, ModelRequest, ToolCall } from "./model-protocol.ts";
 import { FAILURES } from "./model-protocol.ts";
 import type { TradingSession } from "./trading-session.ts";
+import { CALLS_PER_REPLY_MAX, hasCalledTool, isBrokenCall } from "./unusable-reply.ts";
 
 const RETRIES_MAX = 2;
 const RETRY_MS = 1_000;
-export const CALLS_PER_REPLY_MAX = 32;
 
 export interface ConversationOptions {
   readonly session: TradingSession;
@@ -64,9 +66,7 @@ export class Conversation {
   #onAnswer(answer: ModelAnswer): void {
     if ("failure" in answer) return this.#onFailure(answer.failure);
     const { reply } = answer;
-    // A model that has acted sometimes has nothing to add.
-    const isDone = this.#replies > 0 && reply.text.trim() === "";
-    if (reply.calls.length === 0) return this.#end(isDone ? "(no words after the tool calls)" : reply.text);
+    if (reply.calls.length === 0) return this.#onText(reply);
     const callsMax = this.#options.call === undefined ? 0 : CALLS_PER_REPLY_MAX;
     if (reply.calls.length > callsMax)
       return this.#end({
@@ -76,6 +76,27 @@ export class Conversation {
     this.#replies++;
     this.#messages.push({ role: "assistant", reply });
     this.#runCalls(reply.calls, []);
+  }
+
+  /** A call that is written as text never runs, as text can only be guessed at. The model hears of it, and may try again. */
+  #onText(reply: ModelReply): void {
+    const { tools } = this.#options.prompt;
+    const isDone = reply.text.trim() === "" && hasCalledTool({ tools, messages: this.#messages });
+    if (isDone) return this.#end("(no words after the tool calls)");
+    if (tools.length === 0 || !hasCallAsText(replyParts(reply.text))) return this.#end(reply.text);
+    if (++this.#replies >= this.#options.session.settings.requestsMax)
+      return this.#endUnusable(
+        "a tool call arrived as text, and did not run. Name fewer tools, or choose a stronger model. If the call is well formed, check the server's chat template",
+      );
+    const text = `Your tool call was malformed or written as text, so nothing ran. Call one of these tools, with valid \
+JSON as its arguments, or give your final answer. Tools: ${tools.map(({ name }) => name).join(", ")}.`;
+    this.#messages.push({ role: "assistant", reply }, { role: "user", text });
+    this.#ask();
+  }
+
+  #endUnusable(problem: string): void {
+    const replies = this.#replies === 1 ? "1 reply" : `${this.#replies} replies`;
+    this.#end({ kind: "brokenAnswer", message: `no usable answer in ${replies}: ${problem}` });
   }
 
   /** One after the other, so that each order meets the books as the one before has left them. */
@@ -88,6 +109,10 @@ export class Conversation {
       return this.#options.call?.(call, (result) => this.#runCalls(calls, [...results, { id: call.id, result }]), {
         isLast,
       });
+    if (isLast && calls.every((each) => isBrokenCall(each, this.#options.prompt.tools)))
+      return this.#endUnusable(
+        "a call named no tool or had broken arguments, and did not run. Name fewer tools, or choose a stronger model",
+      );
     if (isLast) return this.#end({ kind: "tooManyRequests", message: `no final answer in ${requestsMax} replies` });
     this.#messages.push({ role: "tool", results });
     this.#ask();

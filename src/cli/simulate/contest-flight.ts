@@ -67,7 +67,7 @@ export async function flyContest(
   else terminal.out(contestText(result, run, wallMs));
   if (result.ended === "interrupted") return ExitCode.interrupted;
   if (deadModels.length > 0) {
-    process.stderr.write(`error: the model never answered in ${deadModels.join(", ")}\n`);
+    process.stderr.write(`error: the model gave no usable answer in ${deadModels.join(", ")}\n`);
     return ExitCode.failed;
   }
   return result.ranking.some((each) => each.runs.some(({ hasFailed }) => hasFailed)) ? ExitCode.failed : ExitCode.ok;

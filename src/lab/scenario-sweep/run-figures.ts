@@ -116,7 +116,7 @@ function notesOf({ setAside = [], expectations, lookAhead, desks }: Summary): st
   return [
     ...Array.from(failedGroups, (group) => `an agent of ${group} failed and was set aside`),
     ...Array.from(scripted, (group) => `a scripted stand-in, not a language model, decided for ${group}`),
-    ...Array.from(unanswered, (group) => `the model of ${group} never answered`),
+    ...Array.from(unanswered, (group) => `the model of ${group} gave no usable answer`),
     ...expectations.filter(({ isMet }) => !isMet).map(({ value }) => `${value} was not as the scenario expects`),
     ...(lookAhead === undefined ? [] : ["an agent read the future with fundamental.valueAt"]),
   ];

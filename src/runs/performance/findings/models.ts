@@ -12,7 +12,7 @@ export function modelCaveats(
   for (const { model, isStandIn, history, hasAnswered, isPriceUnknown } of traders) {
     if (hasAnswered === false) {
       const sentence = `Every decision of ${model} failed, so these results say nothing about it: see its last failure.`;
-      byStamp.set(`${model} never answered`, { check: "model", severity: "critical", sentence });
+      byStamp.set(`${model} gave no usable answer`, { check: "model", severity: "critical", sentence });
     }
     if (isPriceUnknown) {
       const sentence = `The price of ${model} is unknown, so the profit lacks its cost: state model.usdPerMillionTokens.`;

@@ -16,7 +16,7 @@ export function checkProfit({ record, carry, maker }: Evidence): Outcome {
   const profit = netProfit(record);
   if (isRuined(record)) return ["critical", "The account lost all its equity: trade smaller positions."];
   if (record.fills.length === 0 && record.findings?.some(({ check }) => check === "model") === true)
-    return ["critical", "No order was filled, because the model never answered."];
+    return ["critical", "No order was filled, because the model gave no usable answer."];
   if (record.fills.length === 0 && record.findings?.some(({ check }) => check === "failure") === true)
     return ["critical", "No order was filled, and the strategy's code has failed: fix that error first."];
   if (record.fills.length === 0)
