@@ -47,8 +47,15 @@ export interface ModelAsked {
   readonly isPriceUnknown?: true;
   /** Of an adviser: its server has not said what the request took, so the most is counted. */
   readonly isWorstCase?: true;
+  /** The reply, or the message of the failure. */
   readonly text: string;
   readonly failure: string | null;
+  /** With a failure: the start of what the model has written. */
+  readonly said?: string;
+  /** Of an AI trader: the reply had nothing to use, although the decision may have gone on. */
+  readonly isUnusable?: true;
+  /** In a backtest: how long the model took by the wall clock, when the answer was bought. */
+  readonly tookMs?: number;
 }
 
 export interface ToolCalled {

@@ -3,7 +3,7 @@ import { z } from "zod";
 
 import type { ModelAnswer, ModelMessage, ModelRequest } from "../agents/ai/model-protocol.ts";
 import type { Connection } from "./endpoint.ts";
-import { boundedFetch, httpFailure, stopFailure, tokens } from "./endpoint.ts";
+import { boundedFetch, httpFailure, NO_TIMEOUT_MS, stopFailure, tokens } from "./endpoint.ts";
 import { requiredFirst } from "./wire-schema.ts";
 
 const COMPLETE: ReadonlySet<string> = new Set(["end_turn", "tool_use", "stop_sequence"]);
@@ -60,6 +60,7 @@ function clientOf({ baseUrl, key = "none" }: Connection): Anthropic {
     apiKey: key,
     authToken: null,
     maxRetries: 0,
+    timeout: NO_TIMEOUT_MS,
     logLevel: "off",
     fetch: boundedFetch,
   });
@@ -117,8 +118,8 @@ function answerOf({ content, stop_reason: stop, usage: used }: z.output<typeof m
     cacheRead: used.cache_read_input_tokens ?? 0,
     output: used.output_tokens,
   };
-  if (!COMPLETE.has(stop)) return { failure: stopFailure(stop), usage };
   const text = content.map((block) => (block.type === "text" ? block.text : "")).join("");
+  if (!COMPLETE.has(stop)) return { failure: stopFailure(stop), said: text, usage };
   const calls = content.filter(({ type }) => type === "tool_use").map((block) => toolUse.parse(block));
   return { reply: { text, calls, ...(calls.length > 0 && { native: JSON.stringify(content) }) }, usage };
 }

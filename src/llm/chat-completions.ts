@@ -3,7 +3,7 @@ import { z } from "zod";
 import { JsonSpans } from "../agents/ai/answers/json-spans.ts";
 import { readAnswer } from "../agents/ai/answers/read-answer.ts";
 import type { ModelAnswer, ModelMessage, ModelRequest } from "../agents/ai/model-protocol.ts";
-import type { Connection } from "./endpoint.ts";
+import type { Connection, ServedAnswer } from "./endpoint.ts";
 import { boundedFetch, cachedTokens, headersOf, httpFailure, stopFailure, tokens, usageOf } from "./endpoint.ts";
 import { formatOf, functionOf, inputOf } from "./wire-schema.ts";
 
@@ -35,7 +35,11 @@ const counts = z.object({
   prompt_tokens_details: cachedTokens,
   cost: z.number().min(0).max(1_000).optional().catch(undefined),
 });
-const completion = z.object({ choices: z.array(choice).min(1), usage: counts.nullish() });
+const completion = z.object({
+  choices: z.array(choice).min(1),
+  usage: counts.nullish(),
+  system_fingerprint: z.unknown().optional(),
+});
 const withError = z.object({
   error: z.preprocess(
     (found) => (typeof found === "string" ? { message: found } : found),
@@ -45,7 +49,7 @@ const withError = z.object({
 const apiError = withError.or(z.object({ choices: z.tuple([withError]) }).transform(({ choices }) => choices[0]));
 
 /** One request to a server of chat completions. OpenAI's SDK does not serve here: their errors have other shapes. */
-export async function ask(request: ModelRequest, connection: Connection, signal: AbortSignal): Promise<ModelAnswer> {
+export async function ask(request: ModelRequest, connection: Connection, signal: AbortSignal): Promise<ServedAnswer> {
   const init = {
     method: "POST",
     headers: headersOf(connection),
@@ -57,7 +61,10 @@ export async function ask(request: ModelRequest, connection: Connection, signal:
   // Gemini wraps its errors in an array, and OpenRouter sends some with status 200.
   const reading = readAnswer(text, apiError);
   const error = "answer" in reading ? reading.answer.error : undefined;
-  if (response.ok && error === undefined) return answerOf(completion.parse(JSON.parse(text)), request);
+  if (response.ok && error === undefined) {
+    const found = completion.parse(JSON.parse(text));
+    return { ...answerOf(found, request), ...(found.system_fingerprint === "fp_ollama" && { isOllama: true }) };
+  }
   const code = Number(error?.code);
   return httpFailure(request.model, {
     status: response.ok ? (code >= 400 ? code : 502) : response.status,
@@ -111,9 +118,11 @@ function answerOf({ choices, usage }: z.output<typeof completion>, { messages }:
   const [{ finish_reason: finish, message }] = choices;
   const bill = usage ? billOf(usage) : { usage: null };
   const stop = (message.refusal ?? "") === "" ? (finish ?? "stop") : "refusal";
+  const { content } = message;
+  const text = Array.isArray(content) ? content.map((part) => part.text ?? "").join("") : (content ?? "");
   if (OUTAGES.has(stop))
     return { failure: { kind: "unavailable", message: `the provider broke off (${stop})` }, ...bill };
-  if (!COMPLETE.has(stop)) return { failure: stopFailure(stop), ...bill };
+  if (!COMPLETE.has(stop)) return { failure: stopFailure(stop), said: text || (message.refusal ?? ""), ...bill };
   const made = (message.tool_calls ?? []).map((call, index) => ({
     type: "function",
     ...call,
@@ -123,8 +132,6 @@ function answerOf({ choices, usage }: z.output<typeof completion>, { messages }:
   // Local servers parse the arguments of earlier calls, and refuse the request if they are broken.
   for (const { function: call } of made) if (!isJson(call.arguments)) call.arguments = "{}";
   const native = JSON.stringify({ role: "assistant", ...message, tool_calls: made.length > 0 ? made : undefined });
-  const { content } = message;
-  const text = Array.isArray(content) ? content.map((part) => part.text ?? "").join("") : (content ?? "");
   return { reply: { text, calls, native }, ...bill };
 }
 

@@ -5,10 +5,14 @@ import { NO_USAGE } from "../agents/ai/model-protocol.ts";
 import type { ModelSettings } from "../agents/ai/settings.ts";
 import { readRetryAfterMs } from "../store/retry-after.ts";
 import type { Dialect } from "./providers.ts";
-import { providerOf } from "./providers.ts";
+import { contextAdvice, providerOf, serverOf } from "./providers.ts";
 
 /** A reply of the greatest allowed length has a tenth of this. */
 export const ANSWER_BYTES_MAX = 1 << 20;
+/** For an SDK, which would give up after ten minutes. It is the longest time that a timer can hold. */
+export const NO_TIMEOUT_MS = 2 ** 31 - 1;
+/** Under this name Node keeps the dispatcher of `fetch`, which has the process's connections and its proxy. */
+const DISPATCHER = Symbol.for("undici.globalDispatcher.2");
 const RETRY_AFTER_MS_MAX = 3_600_000;
 /** Anthropic and OpenAI answer 400 when the credit is used up, or a limit that the user has set is reached. */
 const SPENDING_CAP =
@@ -22,6 +26,9 @@ export interface Endpoint {
 }
 
 export type Connection = Endpoint & Dialect;
+
+/** Ollama signs its chat completions, so it is recognised at any address. */
+export type ServedAnswer = ModelAnswer & { readonly isOllama?: true };
 
 /** A provider's usual key goes only to its usual address: a scenario's own `baseUrl` gets the key that it names, or none. */
 export function endpointOf(model: ModelSettings): Endpoint {
@@ -56,9 +63,25 @@ function setting(variable: string): string | undefined {
   return value === "" ? undefined : value;
 }
 
-/** `fetch` that follows no redirect, which would carry the key elsewhere, and reads no more than the limit. */
+interface Dispatcher {
+  dispatch(options: object, handler: object): boolean;
+}
+
+/** The usual dispatcher, without its 300 s for the headers and for each part of the body. A slow model needs longer. */
+const patientDispatcher: Dispatcher = {
+  dispatch: (options, handler) =>
+    (Reflect.get(globalThis, DISPATCHER) as Dispatcher).dispatch(
+      { ...options, headersTimeout: 0, bodyTimeout: 0 },
+      handler,
+    ),
+};
+
+/**
+ * `fetch` that follows no redirect, which would carry the key elsewhere, and reads no more than the limit.
+ * Once it is connected, only the signal limits its time.
+ */
 export async function boundedFetch(url: string | URL | Request, init?: RequestInit): Promise<Response> {
-  const response = await fetch(url, { ...init, redirect: "manual" });
+  const response = await fetch(url, { ...init, redirect: "manual", dispatcher: patientDispatcher } as RequestInit);
   let bytes = 0;
   const counter = new TransformStream<Uint8Array, Uint8Array>({
     transform(chunk, controller): void {
@@ -91,9 +114,10 @@ export function httpFailure(model: ModelSettings, { status, headers, detail, isC
   });
   if (status === 403 && /flagged|moderation/i.test(detail))
     return failed("refused", "the provider's moderation refused");
+  const server = serverOf(model, endpointOf(model).baseUrl);
   // The next decision starts a new conversation, which may fit.
   if (status === 400 && /context (?:size|length|window)|prompt is too long/i.test(detail))
-    return failed("brokenAnswer", "the model's context is too small: raise it, or name fewer tools");
+    return failed("brokenAnswer", `the model's context is too small: send less, or ${contextAdvice(server)}`);
   // Gemini refuses a key with 400.
   if (status === 401 || status === 403 || (status === 400 && /API key/i.test(detail)))
     return failed("wrongKey", `the key was refused: check ${endpointOf(model).keyVariable ?? "model.keyVariable"}`);

@@ -2,9 +2,12 @@ import { z } from "zod";
 
 import { issuesText } from "../agents/ai/closed-schema.ts";
 import type { ModelAnswer, ModelRequest } from "../agents/ai/model-protocol.ts";
-import { NO_USAGE } from "../agents/ai/model-protocol.ts";
+import { NO_USAGE, SAID_CHARS_MAX } from "../agents/ai/model-protocol.ts";
 import type { ModelSettings } from "../agents/ai/settings.ts";
-import type { Connection, Endpoint } from "./endpoint.ts";
+import { formatDuration } from "../core/duration.ts";
+import { NS_PER_MILLISECOND } from "../core/units.ts";
+import { unlessCut } from "./cut-prompt.ts";
+import type { Connection, Endpoint, ServedAnswer } from "./endpoint.ts";
 import { endpointOf } from "./endpoint.ts";
 import type { Dialect } from "./providers.ts";
 import { PROVIDERS, serverOf } from "./providers.ts";
@@ -50,20 +53,31 @@ export async function modelService(question: unknown, runSignal: AbortSignal): P
   if (endpoint.keyVariable !== undefined && endpoint.key === undefined)
     return { failure: { kind: "wrongKey", message: `${endpoint.keyVariable} is not set` }, usage: NO_USAGE };
   const signal = AbortSignal.any([runSignal, AbortSignal.timeout(timeoutMs)]);
-  const found = await ask(request, endpoint, signal).catch((error: unknown): ModelAnswer =>
-    signal.aborted
-      ? { failure: { kind: "tooSlow", message: `no reply within ${timeoutMs} ms` }, usage: null }
-      : failureOf(error),
-  );
-  const answer = withoutKey(found, endpoint.key);
-  // Cut only now, since half a key would not be recognised.
-  return "reply" in answer
-    ? answer
-    : { ...answer, failure: { ...answer.failure, message: answer.failure.message.slice(0, MESSAGE_CHARS_MAX) } };
+  const send = (each: ModelRequest): Promise<ServedAnswer> => ask(each, endpoint, signal);
+  const found = await send(request)
+    .then((served) => unlessCut(served, { request, endpoint, signal, send }))
+    .catch((error: unknown) => (signal.aborted ? tooSlow(timeoutMs) : failureOf(error)));
+  // Shortened only now, since half a key would not be recognised.
+  return shortened(withoutKey(found, endpoint.key));
+}
+
+function tooSlow(timeoutMs: number): ModelAnswer {
+  const message = `no reply within ${formatDuration(timeoutMs * NS_PER_MILLISECOND)}`;
+  return { failure: { kind: "tooSlow", message }, usage: null };
+}
+
+function shortened(answer: ModelAnswer): ModelAnswer {
+  if ("reply" in answer) return answer;
+  const { failure, said = "", ...bill } = answer;
+  return {
+    failure: { ...failure, message: failure.message.slice(0, MESSAGE_CHARS_MAX) },
+    ...(said.trim() !== "" && { said: said.trim().slice(0, SAID_CHARS_MAX).toWellFormed() }),
+    ...bill,
+  };
 }
 
 /** Asks again, in another way, after each refusal that names one. Refused requests are not billed. */
-async function ask(request: ModelRequest, endpoint: Endpoint, signal: AbortSignal): Promise<ModelAnswer> {
+async function ask(request: ModelRequest, endpoint: Endpoint, signal: AbortSignal): Promise<ServedAnswer> {
   const { model } = request;
   const place = `${model.provider} ${endpoint.baseUrl} ${model.name}`;
   const server = serverOf(model, endpoint.baseUrl);

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { z } from "zod";
 
-import { readAnswer } from "../agents/ai/answers/read-answer.ts";
 import { jsonSchemaOf } from "../agents/ai/closed-schema.ts";
 import type { ModelAnswer, ModelFailure, ModelMessage, ModelRequest } from "../agents/ai/model-protocol.ts";
 import { FAILURES, NO_USAGE } from "../agents/ai/model-protocol.ts";
@@ -10,23 +9,27 @@ import { tokensOf } from "../agents/ai/prices.ts";
 import type { ModelSettings } from "../agents/ai/settings.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
-import { boundedText, BytesMax } from "../store/bounded-read.ts";
-import { boundedFetch, endpointOf } from "./endpoint.ts";
+import { endpointOf } from "./endpoint.ts";
 import { modelService } from "./model-service.ts";
-import { PROVIDERS, serverOf } from "./providers.ts";
+import { ollamaContext } from "./ollama-context.ts";
+import { contextAdvice, PROVIDERS, serverOf, toolsAdvice } from "./providers.ts";
 
-/** A local server may have to load its model first. */
-const TIMEOUT_MS = 120_000;
+/** A local server may have to load its model first, so a probe waits this long even under a shorter `timeout`. */
+const TIMEOUT_MS_MIN = 120_000;
 const RETRIES_MAX = 2;
 const RETRY_MS_MAX = 30_000;
 const CONTEXT_TOKENS_MIN = 8_192;
-const loadedModels = z.object({ models: z.array(z.object({ name: z.string(), context_length: z.number() })) });
 
-type Log = (text: string) => void;
+export interface ProbeOptions {
+  readonly log?: (text: string) => void;
+  readonly signal?: AbortSignal;
+  /** The `timeout` of the trader or adviser whose model it is. */
+  readonly timeoutMs?: number;
+}
 
 /** @throws {UserError} if the probe fails */
-export async function requireModel(model: ModelSettings, log?: Log, signal?: AbortSignal): Promise<void> {
-  const failure = await probeModel(model, log, signal);
+export async function requireModel(model: ModelSettings, options?: ProbeOptions): Promise<void> {
+  const failure = await probeModel(model, options);
   if (failure !== undefined)
     throw new UserError(
       `${model.name} failed its probe: ${printable(failure.message)} (docs/reference/models.md#the-probe)`,
@@ -39,21 +42,24 @@ export async function requireModel(model: ModelSettings, log?: Log, signal?: Abo
 /** Shows that key, model and tools work: the model must call a tool, and its server must take the result. */
 export async function probeModel(
   model: ModelSettings,
-  log?: Log,
-  signal: AbortSignal = new AbortController().signal,
+  { log, signal = new AbortController().signal, timeoutMs = 0 }: ProbeOptions = {},
 ): Promise<ModelFailure | undefined> {
   if (!needsProbe(model)) return undefined;
-  const request = probeRequest(model);
+  const request = probeRequest(model, timeoutMs);
   if (await isClaudeReady(request, signal)) {
     log?.(`${model.name}: key, model and tools are accepted`);
     return undefined;
   }
   const first = await askPatiently(request, signal);
-  if ("failure" in first) return first.failure;
+  const advice = toolsAdvice(serverOf(model, endpointOf(model).baseUrl));
+  if ("failure" in first) {
+    const { failure } = first;
+    const refusesTools = failure.kind === "badRequest" && /not support.* tool|tools? .*requires/i.test(failure.message);
+    return refusesTools ? { ...failure, message: `${failure.message}: ${advice}` } : failure;
+  }
   const { reply } = first;
   if (reply.calls.length === 0) {
     const said = JSON.stringify(reply.text.slice(0, 80));
-    const advice = "choose a model with tools; llama-server needs --jinja and a template that has them";
     return { kind: "badRequest", message: `expected a tool call, found the text ${said}: ${advice}` };
   }
   const messages: ModelMessage[] = [
@@ -71,8 +77,7 @@ export async function probeModel(
 /** Shows that an adviser's key and model work, by one small question. An adviser needs no tools. */
 export async function probeAdviser(
   model: ModelSettings,
-  log: Log,
-  signal: AbortSignal,
+  { log, signal = new AbortController().signal, timeoutMs = 0 }: ProbeOptions,
 ): Promise<ModelFailure | undefined> {
   if (!needsProbe(model)) return undefined;
   const request: ModelRequest = {
@@ -81,12 +86,12 @@ export async function probeAdviser(
     tools: [],
     answerSchema: readySchema(),
     messages: [{ role: "user", text: JSON.stringify({ question: "Are you ready?" }) }],
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs: Math.max(timeoutMs, TIMEOUT_MS_MIN),
   };
   const answer = await askPatiently(request, signal);
   const failure = failureToReach(answer);
   const tokens = tokensOf(answer.usage ?? NO_USAGE);
-  if (failure === undefined) log(`${model.name}: key and model work (the probe took ${tokens} tokens)`);
+  if (failure === undefined) log?.(`${model.name}: key and model work (the probe took ${tokens} tokens)`);
   return failure;
 }
 
@@ -104,7 +109,7 @@ function readySchema(): ModelRequest["answerSchema"] {
   return jsonSchemaOf(z.strictObject({ status: z.enum(["ready"]) }));
 }
 
-function probeRequest(model: ModelSettings): ModelRequest {
+function probeRequest(model: ModelSettings, timeoutMs: number): ModelRequest {
   const schema = readySchema();
   return {
     model,
@@ -112,7 +117,7 @@ function probeRequest(model: ModelSettings): ModelRequest {
     tools: [{ name: "report_status", description: "Reports that you are ready.", schema, acts: true }],
     answerSchema: schema,
     messages: [{ role: "user", text: "Call report_status now." }],
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs: Math.max(timeoutMs, TIMEOUT_MS_MIN),
   };
 }
 
@@ -136,19 +141,13 @@ async function askPatiently(request: ModelRequest, signal: AbortSignal): Promise
   }
 }
 
-/** Ollama cuts a long conversation without a word, and no request can raise its context. */
+/** No request can raise Ollama's context, so one that is too small for any decision is refused at the start. */
 async function contextFailure(model: ModelSettings, signal: AbortSignal): Promise<ModelFailure | undefined> {
-  const { baseUrl } = endpointOf(model);
-  if (serverOf(model, baseUrl) !== PROVIDERS.ollama) return undefined;
-  const url = `${baseUrl.replace(/\/v1$/, "")}/api/ps`;
-  const text = await boundedFetch(url, { signal: briefly(signal) })
-    .then(({ body }) => boundedText(body, BytesMax.note, url))
-    .catch(() => "");
-  const reading = readAnswer(text, loadedModels);
-  const loaded = "answer" in reading ? reading.answer.models : [];
-  const tokens = loaded.find(({ name }) => name === model.name || name === `${model.name}:latest`)?.context_length;
+  const endpoint = endpointOf(model);
+  if (serverOf(model, endpoint.baseUrl) !== PROVIDERS.ollama) return undefined;
+  const tokens = await ollamaContext(model, endpoint, briefly(signal));
   if (tokens === undefined || tokens >= CONTEXT_TOKENS_MIN) return undefined;
-  const message = `Ollama's context of ${tokens} tokens is too small for a decision: start it with OLLAMA_CONTEXT_LENGTH=32768`;
+  const message = `a context of ${tokens} tokens is too small for a decision: ${contextAdvice(PROVIDERS.ollama)}`;
   return { kind: "badRequest", message };
 }
 

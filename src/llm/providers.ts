@@ -50,6 +50,25 @@ export function providerOf({ provider }: ModelSettings): Provider {
   return PROVIDERS[provider === "standIn" || provider === "mcp" ? "openai" : provider];
 }
 
+/** How the user of a server gives its model more room. */
+export function contextAdvice(server: Provider): string {
+  if (server === PROVIDERS.ollama) return "start Ollama with a larger context, such as OLLAMA_CONTEXT_LENGTH=32768";
+  if (server === PROVIDERS.llamaCpp) return "start llama-server with a larger context, such as --ctx-size 32768";
+  if (server !== PROVIDERS.compatible) return "choose a model with a larger context";
+  return "raise the server's context length (OLLAMA_CONTEXT_LENGTH in Ollama, --ctx-size in llama-server, --max-model-len in vLLM)";
+}
+
+/** What the user of a server can do if its model calls no tool. */
+export function toolsAdvice(server: Provider): string {
+  if (server === PROVIDERS.ollama)
+    return "choose a larger model, for which `ollama show` lists tools among the capabilities";
+  if (server === PROVIDERS.llamaCpp)
+    return "start llama-server with --jinja and a chat template that has tools, or choose a larger model";
+  if (server === PROVIDERS.compatible)
+    return "choose a model that can call tools, and turn tool calls on at its server";
+  return "choose a model that can call tools";
+}
+
 /** `openai` also stands for any compatible server, which its address or the model's name gives away. */
 export function serverOf(model: ModelSettings, baseUrl: string): Provider {
   if (model.provider !== "openai") return providerOf(model);

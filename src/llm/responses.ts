@@ -4,10 +4,19 @@ import { z } from "zod";
 import type { ModelAnswer, ModelMessage, ModelRequest } from "../agents/ai/model-protocol.ts";
 import { NO_USAGE } from "../agents/ai/model-protocol.ts";
 import type { Connection } from "./endpoint.ts";
-import { boundedFetch, cachedTokens, headersOf, httpFailure, stopFailure, tokens, usageOf } from "./endpoint.ts";
+import {
+  boundedFetch,
+  cachedTokens,
+  headersOf,
+  httpFailure,
+  NO_TIMEOUT_MS,
+  stopFailure,
+  tokens,
+  usageOf,
+} from "./endpoint.ts";
 import { formatOf, functionOf, inputOf } from "./wire-schema.ts";
 
-const part = z.looseObject({ type: z.string(), text: z.string().optional() });
+const part = z.looseObject({ type: z.string(), text: z.string().optional(), refusal: z.string().nullish() });
 const functionCall = z.object({ call_id: z.string(), name: z.string(), arguments: z.string() });
 const response = z.object({
   status: z.string(),
@@ -23,6 +32,7 @@ export async function ask(request: ModelRequest, connection: Connection, signal:
     baseURL: connection.baseUrl,
     apiKey: connection.key ?? "none",
     maxRetries: 0,
+    timeout: NO_TIMEOUT_MS,
     logLevel: "off",
     // The SDK adds headers from the environment, which are not meant for a scenario's own server.
     fetch: (url, init) =>
@@ -95,16 +105,15 @@ function answerOf({
       error.code === "rate_limit_exceeded" ? "rateLimited" : error.code === "server_error" ? "unavailable" : "refused";
     return { failure: { kind, message: `the provider broke off (${error.message})` }, usage: usage ?? NO_USAGE };
   }
-  if (status !== "completed") return { failure: stopFailure(cut?.reason ?? status), usage };
   // Earlier messages are commentary.
   const parts = output.findLast(({ type }) => type === "message")?.content ?? [];
-  if (parts.some(({ type }) => type === "refusal")) return { failure: stopFailure("refusal"), usage };
+  const text = parts.map((each) => each.text ?? "").join("");
+  if (status !== "completed") return { failure: stopFailure(cut?.reason ?? status), said: text, usage };
+  const refusal = parts.find(({ type }) => type === "refusal");
+  if (refusal !== undefined) return { failure: stopFailure("refusal"), said: refusal.refusal ?? text, usage };
   const calls = output
     .filter(({ type }) => type === "function_call")
     .map((item) => functionCall.parse(item))
     .map((call) => ({ id: call.call_id, name: call.name, input: inputOf(call.arguments) }));
-  return {
-    reply: { text: parts.map(({ text }) => text ?? "").join(""), calls, native: JSON.stringify(output) },
-    usage,
-  };
+  return { reply: { text, calls, native: JSON.stringify(output) }, usage };
 }

@@ -4,6 +4,7 @@ import { isOfModel } from "../agents/advice/question.ts";
 import type { Bill } from "../agents/ai/model-budget.ts";
 import type { ModelSettings } from "../agents/ai/settings.ts";
 import { assert } from "../core/assert.ts";
+import type { Nanos } from "../core/units.ts";
 
 /** The sum of one agent's decisions, or of its questions to one adviser. */
 export interface DecisionTotals {
@@ -31,14 +32,20 @@ export interface DecisionTotals {
   expectationsMet: number;
 }
 
+export interface AdviserModel {
+  readonly model: ModelSettings;
+  /** The longest among the advisers that ask it. */
+  timeoutNs: Nanos;
+}
+
 /** Passes the steps of agents' decisions to listeners, and keeps only their totals. */
 export class DecisionLog {
   readonly listeners = new Set<(event: DecisionEvent) => void>();
   readonly #totals = new Map<string, DecisionTotals>();
-  readonly #adviserModels = new Map<string, ModelSettings>();
+  readonly #adviserModels = new Map<string, AdviserModel>();
 
   /** The models that the advisers of started strategies may ask. Equal settings are listed once, as the same object each time. */
-  get adviserModels(): readonly ModelSettings[] {
+  get adviserModels(): readonly AdviserModel[] {
     return [...this.#adviserModels.values()];
   }
 
@@ -46,9 +53,11 @@ export class DecisionLog {
     return [...this.#totals.values()];
   }
 
-  expectAdviser(model: ModelSettings): void {
-    const key = JSON.stringify(model);
-    if (!this.#adviserModels.has(key)) this.#adviserModels.set(key, model);
+  expectAdviser(expected: AdviserModel): void {
+    const key = JSON.stringify(expected.model);
+    const known = this.#adviserModels.get(key);
+    if (known === undefined) this.#adviserModels.set(key, expected);
+    else known.timeoutNs = Math.max(known.timeoutNs, expected.timeoutNs);
   }
 
   /** Counts an adviser's request at its worst cost. @returns what takes that back, once its true cost is known */

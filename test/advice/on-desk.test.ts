@@ -63,6 +63,19 @@ test("a late answer is paid for and not used, and the stop-loss does not wait fo
   expect(rig.desk.decisions.totals).toMatchObject([{ costMicroUsd: 2_400, worstCases: 0 }]);
 });
 
+test("a reply that was of no use is not remembered", () => {
+  const told: unknown[] = [];
+  const answers = [reply("Perhaps."), reply({ share: 1 })];
+  const asker = defineAgent(() => ({
+    onBar: (agent) => void (agent.isWarmingUp || agent.ask("risk", {})),
+    onAnswer: (_, advice) => void told.push(shareOf(advice)),
+  }));
+  const { rig, requests } = deskOf(advised(asker), { serve: () => answers.shift() ?? reply({ share: 0.5 }) });
+  rig.runTo(3.9);
+  expect(told).toEqual([0, 1, 1]);
+  expect(requests).toHaveLength(2);
+});
+
 test("copies that ask the same pay once", () => {
   const { rig, requests } = deskOf(buyer(), TWO_COPIES);
   expect(rig.runTo(1.9).trades).toEqual([["1: buy 10"], ["1: buy 10"]]);

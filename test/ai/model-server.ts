@@ -19,15 +19,23 @@ export interface Served {
   readonly body: unknown;
 }
 
-/** A provider on loopback, for the length of a test. It stays silent where `answer` returns undefined. */
+/**
+ * A provider on loopback, for the length of a test. It stays silent where `answer` returns undefined.
+ * A script's counts of tokens are made up, and may look like those of a cut prompt. So unless `countsTokens` is set,
+ * the client's check for that gets an answer that clears the doubt, and is not passed on.
+ */
 export async function modelServer(
   answer: (request: Received, index: number) => Served | undefined,
+  { countsTokens = false } = {},
 ): Promise<{ url: string; received: Received[] }> {
   const received: Received[] = [];
   const server = createServer((request, response) => {
     const respond = (sent: unknown): void => {
       const one = { url: request.url, headers: request.headers, body: sent as Received["body"] };
-      const served = answer(one, received.push(one) - 1);
+      const isRecount = !countsTokens && (sent as { max_tokens?: number }).max_tokens === 1;
+      const served = isRecount
+        ? { body: { choices: [{ message: {} }], usage: { prompt_tokens: 0 } } }
+        : answer(one, received.push(one) - 1);
       if (served === undefined) return;
       const { status = 200, headers, body } = served;
       response

@@ -28,7 +28,7 @@ export interface AdvicePort {
   countOpen?(adviser: string, reserved: Bill): () => void;
   report?(change: Partial<ModelStanding>): void;
   /** Called at the start with each model that may be asked, so that the host can try it. */
-  expect?(model: ModelSettings): void;
+  expect?(model: ModelSettings, timeoutNs: Nanos): void;
 }
 
 /** What `agent.ask` needs of a strategy's advisers. */

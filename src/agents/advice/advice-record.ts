@@ -3,7 +3,7 @@ import { isoTimeAfter } from "../../core/iso-time.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { historyStamp } from "../ai/history.ts";
 import type { Bill } from "../ai/model-budget.ts";
-import type { ModelAnswer } from "../ai/model-protocol.ts";
+import { type ModelAnswer, recordedParts } from "../ai/model-protocol.ts";
 import type { DecisionStep, Facts } from "../decision-event.ts";
 import type { HostedAgent } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
@@ -79,8 +79,7 @@ export class AdviceRecord {
       costMicroUsd: microUsd ?? 0,
       ...(microUsd === undefined && tokens > 0 && { isPriceUnknown: true }),
       ...(answer.usage === null && tokens > 0 && { isWorstCase: true }),
-      text: "reply" in answer ? answer.reply.text : answer.failure.message,
-      failure: "reply" in answer ? null : answer.failure.kind,
+      ...recordedParts(answer),
     });
   }
 

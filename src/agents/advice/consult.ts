@@ -4,7 +4,7 @@ import { FAILURES, type ModelRequest, type ToolDescription } from "../ai/model-p
 import type { ModelSettings } from "../ai/settings.ts";
 import type { AdvicePort } from "./advice-port.ts";
 import type { AdviceRecord } from "./advice-record.ts";
-import type { LoadedAdviser } from "./adviser.ts";
+import { type LoadedAdviser, timeoutOf } from "./adviser.ts";
 import type { Outcome, Terms } from "./question.ts";
 
 const NO_TOOLS: readonly ToolDescription[] = [];
@@ -26,25 +26,29 @@ interface Consultation {
 
 /** Asks a model, and again after an outage, for as long as the answer could still come in time. */
 export function consult(consultation: Consultation): void {
-  const { terms, port, isOnDesk, done } = consultation;
+  const { adviser, terms, port, isOnDesk, done } = consultation;
   const leftNs = terms.deadlineNs - port.nowNs();
   if (isOnDesk || (terms.latencyNs ?? 0) >= leftNs) {
-    const message = `no answer within ${formatDuration(Math.round(leftNs / NS_PER_MILLISECOND) * NS_PER_MILLISECOND)}`;
+    const waitNs = Math.round(leftNs / NS_PER_MILLISECOND) * NS_PER_MILLISECOND;
+    const isCutShort = waitNs + NS_PER_MILLISECOND < timeoutOf(adviser);
+    const message = `no answer within ${formatDuration(waitNs)}${isCutShort ? ", after which the next bar makes it stale" : ""}`;
     port.after(leftNs, () => done({ failure: { kind: "tooSlow", message } }));
   }
   attempt(consultation, 0);
 }
 
 function attempt(consultation: Consultation, retries: number): void {
-  const { adviser, model, terms, port, record, isWanted, done } = consultation;
+  const { adviser, model, terms, port, record, isOnDesk, isWanted, done } = consultation;
   const askedNs = port.nowNs();
+  // A backtest's clock stands still while the model thinks, so no bar can make its answer stale.
+  const waitNs = isOnDesk ? terms.deadlineNs - askedNs : timeoutOf(adviser);
   const request: ModelRequest = {
     model,
     system: adviser.system,
     tools: NO_TOOLS,
     answerSchema: adviser.answerSchema,
     messages: [{ role: "user", text: terms.facts }],
-    timeoutMs: Math.max(1, Math.round((terms.deadlineNs - askedNs) / NS_PER_MILLISECOND)),
+    timeoutMs: Math.max(1, Math.round(waitNs / NS_PER_MILLISECOND)),
   };
   let release: (() => void) | undefined;
   const reserved = port.line.ask(request, terms.latencyNs, port.payer, (answer, bill) => {
@@ -52,6 +56,7 @@ function attempt(consultation: Consultation, retries: number): void {
     record.onRequest({ decision: terms.decision, adviser: adviser.name }, answer, bill, port.nowNs() - askedNs);
     if ("reply" in answer) {
       const reading = adviser.read(answer.reply.text);
+      if (isOnDesk && "problem" in reading) port.line.forget(request);
       return done("answer" in reading ? reading : { failure: { kind: "brokenAnswer", message: reading.problem } });
     }
     const { failure } = answer;

@@ -80,6 +80,15 @@ export class ModelLine {
     return worstBill;
   }
 
+  /** For a reply that was of no use, so that the same question gets another try. */
+  forget(request: ModelRequest): void {
+    const key = identityOf(request);
+    const text = this.#replies.get(key);
+    if (text === undefined) return;
+    this.#replies.delete(key);
+    this.#rememberedChars -= key.length + text.length;
+  }
+
   #refusalOf({ model }: ModelRequest, bytes: number): ModelFailure | undefined {
     if (bytes > requestBytesMax(model))
       return { kind: "badRequest", message: `the question has ${bytes} bytes, and may have ${requestBytesMax(model)}` };

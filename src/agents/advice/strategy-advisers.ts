@@ -1,6 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { type Nanos, NS_PER_MILLISECOND, NS_PER_MINUTE } from "../../core/units.ts";
+import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { SavedQuestions } from "../../desk/model/entries/saved-strategy.ts";
 import type { ModelSettings } from "../ai/settings.ts";
 import type { Bar } from "../bar.ts";
@@ -9,7 +9,7 @@ import type { Answer, AskOptions } from "../port.ts";
 import type { Universe } from "../strategy/universe.ts";
 import type { AdvicePort, AdvisersLayer } from "./advice-port.ts";
 import { AdviceRecord } from "./advice-record.ts";
-import type { LoadedAdviser, LoadedAdvisers } from "./adviser.ts";
+import { type LoadedAdviser, type LoadedAdvisers, timeoutOf } from "./adviser.ts";
 import { checkPayable } from "./check-payable.ts";
 import { consult } from "./consult.ts";
 import { budgetShareOf } from "./model-line.ts";
@@ -67,14 +67,17 @@ export class StrategyAdvisers implements AdvisersLayer {
     checkPayable(advisers.values(), port.settings, port.currency);
     this.#advisers = advisers;
     this.#models = new Map(Array.from(advisers.values(), (each) => [each, each.modelUnder(port.settings.model)]));
-    for (const model of this.#models.values()) if (model !== undefined) port.expect?.(model);
+    for (const [adviser, model] of this.#models) if (model !== undefined) port.expect?.(model, timeoutOf(adviser));
     this.#services = services;
     this.#port = port;
     this.#life = life;
     this.#barNs = life.universe.intervalMs * NS_PER_MILLISECOND;
     this.record = new AdviceRecord(life.agent, port);
     for (const { name, timeoutNs = 0 } of advisers.values())
-      if (timeoutNs > this.#barNs) ofHost.notice(`the timeout of the adviser ${name} is cut to one bar`);
+      if (timeoutNs > this.#barNs)
+        ofHost.notice(
+          `on a desk, the timeout of the adviser ${name} is cut to one bar, since a later answer would be stale`,
+        );
   }
 
   has(name: string): boolean {
@@ -108,7 +111,7 @@ export class StrategyAdvisers implements AdvisersLayer {
     const handler = this.#life.handler();
     const model = this.#models.get(adviser);
     const round = handler.closeMs === undefined ? earlier?.round : this.#roundAfter(handler.closeMs);
-    const timeoutNs = Math.min(adviser.timeoutNs ?? NS_PER_MINUTE, this.#barNs);
+    const timeoutNs = Math.min(timeoutOf(adviser), this.#barNs);
     return {
       decision: `${this.#life.agent.name}.${adviser.name}.${this.record.nowMs}.${number - FIRST_NUMBER}`,
       cause: earlier?.decision ?? handler.name,

@@ -2,9 +2,10 @@ import type { Answer } from "../port.ts";
 import { BudgetPace } from "./budget-pace.ts";
 import { billFor, billOf, correctionOf, dailyShortfall, expenseOf } from "./model-budget.ts";
 import type { ModelAnswer, ModelRequest } from "./model-protocol.ts";
-import { MODEL_SERVICE, NO_USAGE } from "./model-protocol.ts";
+import { MODEL_SERVICE, NO_USAGE, recordedParts } from "./model-protocol.ts";
 import { bytesOf, requestBytesMax, worstUsage } from "./prices.ts";
 import type { TradingSession } from "./trading-session.ts";
+import { isUnusableReply } from "./unusable-reply.ts";
 
 /** Requests that outlived their decisions. More of them mean that the service has hung. */
 const UNANSWERED_MAX = 4;
@@ -46,17 +47,14 @@ export class MeteredModel {
       const paid = expenseOf(bill, account.day, budget);
       account.spend(correctionOf(reserved, paid));
       this.pace.onPaid(decision, { reserved, paid });
-      const said =
-        "reply" in answer
-          ? { text: answer.reply.text, failure: null }
-          : { text: answer.failure.message, failure: answer.failure.kind };
       this.#session.record(decision, {
         kind: "request",
         latencyNs: agent.nowNs - askedNs,
         tokens,
         costMicroUsd: cost ?? 0,
         ...(cost === undefined && tokens > 0 && { isPriceUnknown: true }),
-        ...said,
+        ...recordedParts(answer),
+        ...(isUnusableReply(request, answer) && { isUnusable: true }),
       });
       done(answer);
     });

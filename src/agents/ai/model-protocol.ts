@@ -1,4 +1,4 @@
-import type { Facts } from "../decision-event.ts";
+import type { Facts, ModelAsked } from "../decision-event.ts";
 import type { ModelSettings } from "./settings.ts";
 
 /** The service outside of the run that answers a `ModelRequest` with a `ModelAnswer`. */
@@ -61,6 +61,7 @@ export const FAILURES = {
   tooSlow: "single",
   refused: "single",
   brokenAnswer: "single",
+  promptCut: "single",
   tooManyRequests: "single",
   overBudget: "single",
   wrongKey: "lasting",
@@ -75,9 +76,28 @@ export interface ModelFailure {
   readonly retryAfterMs?: number;
 }
 
-export type ModelAnswer = ({ readonly reply: ModelReply } | { readonly failure: ModelFailure }) & {
+/** How much of a failed reply is kept and shown. */
+export const SAID_CHARS_MAX = 200;
+
+interface FailedAnswer {
+  readonly failure: ModelFailure;
+  /** The start of a reply that cannot be used. It is only for the record. */
+  readonly said?: string;
+}
+
+export type ModelAnswer = ({ readonly reply: ModelReply } | FailedAnswer) & {
   /** Null if it is unknown what was billed: the whole reservation is then kept. */
   readonly usage: TokenUsage | null;
   /** Where the provider states it, as OpenRouter does. */
   readonly billedMicroUsd?: number;
+  /** By the wall clock, in a backtest, whose own clock stands still meanwhile. It is only for the record. */
+  readonly tookMs?: number;
 };
+
+/** What the record of decisions keeps of an answer, beside its bill. */
+export function recordedParts(answer: ModelAnswer): Pick<ModelAsked, "text" | "failure" | "said" | "tookMs"> {
+  const took = answer.tookMs !== undefined && { tookMs: answer.tookMs };
+  if ("reply" in answer) return { text: answer.reply.text, failure: null, ...took };
+  const { failure, said } = answer;
+  return { text: failure.message, failure: failure.kind, ...(said !== undefined && { said }), ...took };
+}

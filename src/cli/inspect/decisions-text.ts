@@ -5,6 +5,7 @@ import { modelText } from "../../runs/report/decision-rows.ts";
 import { timeText } from "../../runs/report/summary-section.ts";
 import { styled } from "../shell/terminal.ts";
 import { momentText, QuestionRows, questionsTotal, type Row } from "./question-rows.ts";
+import { failedReplyRows, waitNsOf } from "./reply-rows.ts";
 
 const LABEL_COLUMNS = 12;
 const TEXT_COLUMNS = 68;
@@ -30,7 +31,8 @@ function decisionsTotal(records: readonly DecisionRecord[]): string {
 }
 
 function questionText(record: DecisionRecord, rows: QuestionRows): string {
-  const { time, agent, adviser, requests, latencyNs } = record;
+  const { time, agent, adviser, requests } = record;
+  const latencyNs = waitNsOf(record);
   const wait = latencyNs === null || latencyNs === 0 ? "" : `, and ${timeText(latencyNs)} of waiting`;
   const cost = requests.length === 0 ? "" : costText(record) + wait;
   return blockText(`${momentText(Date.parse(time))}  ${agent} asks ${adviser}`, [...rows.of(record), ["cost", cost]]);
@@ -42,7 +44,8 @@ function costText({ requests }: DecisionRecord): string {
 }
 
 function decisionText(record: DecisionRecord): string {
-  const { time, agent, wokenBy, snapshot, observation, reason, failure, rung, calls, fills, latencyNs } = record;
+  const { time, agent, wokenBy, snapshot, observation, reason, failure, rung, calls, fills } = record;
+  const latencyNs = waitNsOf(record);
   const listed = (key: string, fields: readonly string[]): string =>
     ((snapshot[key] ?? []) as Facts[])
       .map((facts) => `${String(facts["symbol"])} ${fieldsText(facts, fields)}`)
@@ -53,6 +56,7 @@ function decisionText(record: DecisionRecord): string {
     ["saw", listed("markets", ["bid", "ask"])],
     ["held", listed("positions", ["direction", "base_quantity", "unrealised_pnl"])],
     ...newsRows(record),
+    ...failedReplyRows(record),
     ["observed", observation],
     failure === null ? ["reason", reason] : ["abstained", `${failure.kind}: ${reason}; rung: ${rung}`],
     ...calls.flatMap(callRows),

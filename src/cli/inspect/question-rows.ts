@@ -7,11 +7,11 @@ import {
   orderStepText,
   ownPrompt,
   unixMsOf,
-  unusedReply,
   valueText,
 } from "../../runs/decisions/question-parts.ts";
 import { modelText } from "../../runs/report/decision-rows.ts";
 import { timeText } from "../../runs/report/summary-section.ts";
+import { failedReplyRows } from "./reply-rows.ts";
 
 /** `--json` has all of a longer text. */
 const SHOWN_CHARS_MAX = 400;
@@ -73,12 +73,8 @@ export function momentText(unixMs: number): string {
 function answerRows(record: DecisionRecord): Row[] {
   const { answer, failure } = record;
   if (answer === undefined) return [["answer", "none yet, or the run ended first"]];
-  if (failure === null) return labelled("answer", fieldLines(answer));
-  return [
-    ["no answer", failure.message],
-    ["it said", shortened(unusedReply(record) ?? "")],
-    ...labelled("otherwise", fieldLines(answer)),
-  ];
+  if (failure === null) return [...failedReplyRows(record), ...labelled("answer", fieldLines(answer))];
+  return [["no answer", failure.message], ...failedReplyRows(record), ...labelled("otherwise", fieldLines(answer))];
 }
 
 function orderRows(record: DecisionRecord): Row[] {

@@ -47,9 +47,10 @@ export function ownPrompt({ prompt = "" }: DecisionRecord): string {
   return end < 0 ? prompt : prompt.slice(0, end);
 }
 
-/** What the model has said, if that came too late or did not fit. */
+/** What the model has said, if that came too late, did not fit, or answered a cut prompt. */
 export function unusedReply({ failure, requests }: DecisionRecord): string | undefined {
-  return failure === null ? undefined : requests.findLast((request) => request.failure === null)?.text;
+  if (failure === null) return undefined;
+  return requests.at(-1)?.said ?? requests.findLast((request) => request.failure === null)?.text;
 }
 
 /** The Unix time of one of a question's steps. */

@@ -9,7 +9,7 @@ import { isObject } from "../../agents/guard/shape.ts";
 import { parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { NS_PER_MILLISECOND, NS_PER_MINUTE } from "../../core/units.ts";
+import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { modelSchema } from "../../world/scenario/advice-schema.ts";
 
 const NAME = /^[A-Za-z][\w-]{0,63}$/;
@@ -21,8 +21,8 @@ const range = z
   .refine(({ min, max }) => min < max, A_FIELD);
 const words = z.array(z.string().min(1).max(200)).min(1).max(1_000);
 const field = z.union([range, words, z.enum(["boolean", "text"])], A_FIELD);
-const isTimeout = (text: string): boolean => (parseDuration(text, 10 * NS_PER_MINUTE) ?? 0) >= NS_PER_MILLISECOND;
-const A_TIMEOUT = 'expected a time from 1ms to 10m, such as "20s"';
+const isTimeout = (text: string): boolean => (parseDuration(text, NS_PER_DAY) ?? 0) >= NS_PER_MILLISECOND;
+const A_TIMEOUT = 'expected a time from 1ms to 24h, such as "20s"';
 
 const declaration = z.object({
   prompt: z.string("expected the question, as text").min(1).max(90_000),

@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { FAILURES } from "../../agents/ai/model-protocol.ts";
 import { knownCostMicroUsd, tokensOf, TYPICAL_DECISION } from "../../agents/ai/prices.ts";
-import type { ModelSettings, TraderSettings } from "../../agents/ai/settings.ts";
+import type { TraderSettings } from "../../agents/ai/settings.ts";
 import { printable } from "../../core/printable.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
 import { loadClient } from "../../llm/model-service.ts";
 import { probeAdviser, probeModel, requireModel } from "../../llm/probe.ts";
+import type { AdviserModel } from "../../trading/decision-log.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import { whyOff } from "../../world/scenario/off-groups.ts";
@@ -63,7 +64,8 @@ export async function prepareModels(users: readonly ModelUser[]): Promise<void> 
 /** For a simulated run, which is worthless without its models. @throws {UserError} */
 export async function requireModels(users: readonly ModelUser[], log: Log): Promise<void> {
   await prepareModels(users);
-  for (const { model } of distinct(users)) await requireModel(model, log);
+  for (const { model, timeout } of distinct(users))
+    await requireModel(model, { log, timeoutMs: Math.ceil(timeout / 1e6) });
 }
 
 /** For a desk that already runs, because it may hold positions: a failed probe is an alert. */
@@ -72,10 +74,10 @@ export async function watchProbes(users: readonly ModelUser[], desk: Desk, probi
 }
 
 async function probeTraders(users: readonly ModelUser[], desk: Desk, { log, nowNs, signal }: Probing): Promise<void> {
-  for (const { model, group } of distinct(users)) {
+  for (const { model, group, timeout } of distinct(users)) {
     while (isStopped(desk) && !signal.aborted) await sleep(HALT_LOOK_MS, undefined, { ref: false });
     if (signal.aborted) return;
-    const failure = await probeModel(model, log, signal);
+    const failure = await probeModel(model, { log, signal, timeoutMs: Math.ceil(timeout / 1e6) });
     if (failure === undefined || signal.aborted) continue;
     // A server that drops the tools still completes decisions, so then only a call shows that all is well.
     let isWell = false;
@@ -96,7 +98,7 @@ async function probeTraders(users: readonly ModelUser[], desk: Desk, { log, nowN
 
 /** A strategy names its advisers' models when it starts, which may be long after the desk. */
 async function probeAdvisers(desk: Desk, probing: Probing): Promise<void> {
-  const probed = new Set<ModelSettings>();
+  const probed = new Set<AdviserModel>();
   while (!probing.signal.aborted) {
     const due = isStopped(desk) ? [] : desk.decisions.adviserModels.filter((model) => !probed.has(model));
     for (const model of due) {
@@ -109,8 +111,13 @@ async function probeAdvisers(desk: Desk, probing: Probing): Promise<void> {
   }
 }
 
-async function watchAdviser(model: ModelSettings, desk: Desk, { log, nowNs, signal }: Probing): Promise<void> {
-  let failure = await probeAdviser(model, log, signal);
+async function watchAdviser(
+  { model, timeoutNs }: AdviserModel,
+  desk: Desk,
+  { log, nowNs, signal }: Probing,
+): Promise<void> {
+  const options = { log, signal, timeoutMs: Math.ceil(timeoutNs / 1e6) };
+  let failure = await probeAdviser(model, options);
   if (failure === undefined || signal.aborted) return;
   const isOver = (): boolean =>
     failure === undefined ||
@@ -127,7 +134,7 @@ async function watchAdviser(model: ModelSettings, desk: Desk, { log, nowNs, sign
   while (failure !== undefined && FAILURES[failure.kind] === "transient") {
     await sleep(PROBE_AGAIN_MS, undefined, { ref: false });
     if (signal.aborted || isOver()) return;
-    if (!isStopped(desk)) failure = await probeAdviser(model, log, signal);
+    if (!isStopped(desk)) failure = await probeAdviser(model, options);
   }
 }
 

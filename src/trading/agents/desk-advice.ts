@@ -43,7 +43,7 @@ export class DeskAdvice {
       record: (event) => this.#record(() => account.record(event), inLife),
       countOpen: (adviser, reserved) => desk.decisions.countOpen(made.name, adviser, reserved),
       report: (change) => account.reportModel(change),
-      expect: (model) => desk.decisions.expectAdviser(model),
+      expect: (model, timeoutNs) => desk.decisions.expectAdviser({ model, timeoutNs }),
     };
   }
 

@@ -11,6 +11,7 @@ import type { ReportTable } from "../../report/table.ts";
 
 const CAUSES: Readonly<Record<string, string>> = {
   brokenAnswer: "unreadable or out of bounds",
+  promptCut: "with a cut prompt",
   tooSlow: "late",
   refused: "refused",
   overBudget: "over the budget",
