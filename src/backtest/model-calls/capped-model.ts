@@ -81,7 +81,7 @@ export class CappedModel {
     return (await this.known(request, repeat)) ?? this.#buyAndKeep(request, "trader", repeat);
   }
 
-  /** For advisers, of which many may ask at a time. They need no tools, and hear of a timeout. @throws {ModelStop} */
+  /** For advisers, of which many may ask at a time. They need no tools. @throws {ModelStop} */
   readonly advise = async (request: ModelRequest, repeat?: number): Promise<ModelAnswer> => {
     const key = requestKeyOf(request, repeat);
     const earlier = this.#failed.get(key) ?? this.#buying.get(key);
@@ -119,9 +119,9 @@ export class CappedModel {
   }
 
   /** Probes a model once. @throws {UserError} */
-  async #probe(model: ModelSettings): Promise<void> {
+  async #probe({ model, timeoutMs }: ModelRequest): Promise<void> {
     const key = JSON.stringify(model);
-    if (!this.#probed.has(key)) await requireModel(model, this.#options.log);
+    if (!this.#probed.has(key)) await requireModel(model, { log: this.#options.log, timeoutMs });
     this.#probed.add(key);
   }
 
@@ -145,18 +145,20 @@ export class CappedModel {
     for (let retries = 0; ; retries++) {
       // A pause keeps its place, so that a provider which asks for one gets no other requests instead.
       using _ = await this.#reserve(billFor(model, worst));
-      if (asker === "trader") await this.#probe(model);
+      if (asker === "trader") await this.#probe(request);
       else await loadClient(model);
       if (signal.aborted) throw this.#stopWith("interrupted; the same command goes on from here", ExitCode.interrupted);
-      const answer = await modelService(request, NEVER);
+      const startMs = performance.now();
+      const answer = { ...(await modelService(request, NEVER)), tookMs: Math.ceil(performance.now() - startMs) };
       this.#count(this.paid, model, answer.usage ?? worst);
       if ("reply" in answer) return answer;
       const { kind, message, retryAfterMs = RETRY_MS << retries } = answer.failure;
       const problem = `${model.name}: ${printable(message)}`;
       // One headline that a content filter refuses must not stop the run for good.
       const isOfFacts = kind === "badRequest" && this.#working.has(model.name + request.system);
-      if (asker === "adviser" && (kind === "tooSlow" || isOfFacts)) {
-        if (!this.#warnings.has(kind)) log(`warning: ${problem}; the adviser's otherwise holds`);
+      if (kind === "tooSlow" || kind === "promptCut" || (asker === "adviser" && isOfFacts)) {
+        const effect = asker === "adviser" ? "the adviser's otherwise holds" : "the decision fails";
+        if (!this.#warnings.has(kind)) log(`warning: ${problem} (${kind}); ${effect}`);
         this.#warnings.add(kind);
         return answer;
       }
