@@ -91,6 +91,7 @@ export default defineConfig({
         "bench/backtest/{strategy,sma-cross,touch-quotes,released-dip,trend-trail,scored-rotation}.ts",
         "bench/ladder/by-*.ts",
         "test/histories/hold.ts",
+        "test/real-model/up-or-down.ts",
         "*.config.ts",
         "scripts/lint/*-plugin.ts",
       ],
