@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import type { RunComparison } from "../../src/runs/comparison/compare-runs.ts";
+import { servedModel } from "../advice/served-model.ts";
 import { cli, daysCsv, folderOf } from "../data/files.ts";
 
 const STRATEGY = `import { qty } from "./size.mjs";
@@ -137,4 +138,18 @@ test("two swarms have a row for each member, and the first different trade is na
   expect((await cli("compare", first.run, second.run)).stdout).toMatch(
     /Difference[^]*Win rate[^]*Profit of late +\+300\.00 +\+300\.00\n +Profit of own +\+300\.00 +0\.00 +-300\.00[^]*, by own/,
   );
+});
+
+test("a model and its settings are named by the options that set them", async () => {
+  const { at, backtest } = project();
+  const adviser = `{ prompt: "Buy?", answer: { buy: "boolean" }, otherwise: { buy: false } }`;
+  writeFileSync(at("own.mjs"), `${STRATEGY}\nexport const advisers = { risk: ${adviser} };`);
+  const { flags } = await servedModel(() => ({ buy: true }));
+  const changes = ["--model", "other", "--model-option", "temperature=0", "--model-budget", "usdPerDay=1"];
+  const { options } = await compared(await backtest(flags), await backtest([...flags, ...changes]));
+  expect(options?.map(({ name }) => name).sort()).toEqual([
+    "--model",
+    "--model-budget usdPerDay",
+    "--model-option temperature",
+  ]);
 });
