@@ -19,6 +19,16 @@ export interface Served {
   readonly body: unknown;
 }
 
+/** An empty reply without tokens, as a chat completion and as a message of Anthropic. */
+const UNCOUNTED: Served = {
+  body: {
+    choices: [{ message: {} }],
+    content: [],
+    stop_reason: "end_turn",
+    usage: { prompt_tokens: 0, input_tokens: 0, output_tokens: 0 },
+  },
+};
+
 /**
  * A provider on loopback, for the length of a test. It stays silent where `answer` returns undefined.
  * A script's counts of tokens are made up, and may look like those of a cut prompt. So unless `countsTokens` is set,
@@ -33,9 +43,7 @@ export async function modelServer(
     const respond = (sent: unknown): void => {
       const one = { url: request.url, headers: request.headers, body: sent as Received["body"] };
       const isRecount = !countsTokens && (sent as { max_tokens?: number }).max_tokens === 1;
-      const served = isRecount
-        ? { body: { choices: [{ message: {} }], usage: { prompt_tokens: 0 } } }
-        : answer(one, received.push(one) - 1);
+      const served = isRecount ? UNCOUNTED : answer(one, received.push(one) - 1);
       if (served === undefined) return;
       const { status = 200, headers, body } = served;
       response
