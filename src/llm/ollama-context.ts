@@ -2,6 +2,7 @@ import { z } from "zod";
 
 import { readAnswer } from "../agents/ai/answers/read-answer.ts";
 import type { ModelSettings } from "../agents/ai/settings.ts";
+import { boundedText, BytesMax } from "../store/bounded-read.ts";
 import { boundedFetch, type Endpoint, headersOf } from "./endpoint.ts";
 
 const loadedModels = z.object({ models: z.array(z.object({ name: z.string(), context_length: z.int().positive() })) });
@@ -19,7 +20,7 @@ export async function ollamaContext(
   if (withoutList.has(url)) return undefined;
   try {
     const response = await boundedFetch(url, { headers: headersOf(endpoint), signal });
-    const reading = readAnswer(await response.text(), loadedModels);
+    const reading = readAnswer(await boundedText(response.body, BytesMax.note, url), loadedModels);
     if ("problem" in reading) {
       if (response.status < 500) withoutList.add(url);
       return undefined;
