@@ -32,6 +32,7 @@ import type { OutsideTest } from "./checks/outside-tests.ts";
 import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
 import { harderMarketChecks, isOfMaker } from "./checks/harder-markets.ts";
+import type { Dice } from "./repeat/dice.ts";
 import type { ModelWorth } from "./advice/model-worth.ts";
 import { type Check, type CheckOutcome, type HarderMarket, pendingFinding } from "./checks/check.ts";
 import { type CheckSubject, UNREAD } from "./checks/subject.ts";
@@ -45,7 +46,7 @@ export interface Checks {
   readonly outsideTests?: readonly OutsideTest[] | undefined;
 }
 
-interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision"> {
+interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision" | "choices"> {
   /** Undefined for a function, which cannot be loaded anew. */
   readonly file: string | undefined;
   /** Whether the agent's logs go where it sends them, and not to stderr. */
@@ -68,6 +69,7 @@ export interface CheckedBacktest {
   readonly harderMarkets?: readonly HarderMarket[];
   readonly answers: RecordedAnswer[];
   readonly luck?: Luck;
+  readonly repeat?: Dice;
   /** Of a strategy with advisers, for each `--against`. */
   readonly against?: readonly ModelWorth[];
 }
@@ -97,7 +99,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const options = { ...settings, ...inputs, onProgress };
   const tape = new OrderTape();
   const tables: ComputedTables[] = [];
-  const listeners = { onCommand: tape.onCommand, onDivided: job.onDivided, onDecision: job.onDecision };
+  const listeners = {
+    onCommand: tape.onCommand,
+    onDivided: job.onDivided,
+    onDecision: job.onDecision,
+    choices: job.choices,
+  };
   const mayBeFreqtrade = (remoteOf(inputs.agent) ?? swarmOf(inputs.agent)) !== undefined;
   const whyFindings = mayBeFreqtrade ? (await import("../runs/freqtrade/why.ts")).whyFindings : undefined;
   const { record, answers } = await withConsole(job.keepsConsole === true ? "unchanged" : "stderr", () =>

@@ -24,7 +24,8 @@ export const OPTION_TOPICS: Readonly<Record<string, string>> = {
   "Money and risk":
     "cash whole-account leverage maintenance limit holds currency rates rate dead-man-switch wait-for-disk",
   Costs: "fee maker-fee slippage volume-share borrow cash-rate",
-  Checks: "luck all-histories check no-check compare against anonymise hold-out open-hold-out stress histories days",
+  Checks:
+    "luck all-histories check no-check compare against repeat anonymise hold-out open-hold-out stress histories days",
   "Simulated market": "market latency order-rate queue impact almgren decay half-life permanent inject limits",
   Instruments: "instruments instrument tick lot min-notional",
   "Reading files":

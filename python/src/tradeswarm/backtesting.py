@@ -63,7 +63,7 @@ def backtest(
         options: any other option of the command, such as `cash=50_000`, `maker_fee="1bp"`, `check=False` or
             `limit={"drawdownMax": 2000}`. One that takes a file also takes frames, such as `funding` or `extra_data`.
             Advisers take `model="NAME"`, `model_option={"provider": "openai"}`, `max_cost=2` and
-            `against={"risk.share": 1}`.
+            `against={"risk.share": 1}`. With advisers or services, `repeat=5` measures the model's dice.
 
     Raises:
         EngineError: the engine has refused the input, or the strategy has failed. It holds the strategy's traceback.

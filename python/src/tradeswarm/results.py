@@ -87,6 +87,12 @@ class BacktestResult:
         rows = [_comparison(each) for each in self.summary.get("against", [])]
         return _records(rows).set_index("label") if rows else pd.DataFrame()
 
+    @property
+    def repeats(self) -> pd.Series[float]:
+        """The return of each run of `repeat`, by its number. `summary["repeat"]` also has their agreement."""
+        returns = self.summary.get("repeat", {}).get("returns", [])
+        return pd.Series(returns, index=pd.RangeIndex(1, len(returns) + 1, name="run"), dtype=float, name="return")
+
     @cached_property
     def decisions(self) -> pd.DataFrame:
         """A row for each question to an adviser, with its facts, its answer and the orders that followed."""
@@ -137,7 +143,8 @@ class BacktestResult:
 
     def _tables(self) -> list[pd.DataFrame]:
         members = self.members.filter(_MEMBER_COLUMNS_SHOWN)
-        return [members, self.advisers, self.against.drop(columns="sentence", errors="ignore")]
+        against = self.against.drop(columns="sentence", errors="ignore")
+        return [members, self.advisers, self.repeats.to_frame(), against]
 
 
 @dataclass(frozen=True, repr=False)

@@ -43,7 +43,7 @@ export async function compareWithFixed(
     const gaps = gapsOf(record, fixed);
     const isAhead = gaps.periods.some(({ gap }) => gap.low > 0);
     if (isAhead) shifts ??= await tryShifts(fixedAdvice(rival), checked, comparing);
-    against.push(judgeGaps({ rival, record, fixed, gaps, shifts: isAhead ? shifts : undefined }));
+    against.push(judgeGaps({ rival, record, fixed, gaps, dice: checked.repeat, shifts: isAhead ? shifts : undefined }));
   }
   const findings = [...against.map((worth) => worthFinding(worth)), ...(record.findings ?? [])];
   const tables = [...(record.tables ?? []), ...against.map((worth) => worthTable(worth))];

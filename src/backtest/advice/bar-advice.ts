@@ -58,7 +58,10 @@ export class BarAdvice {
       given: givenAdvice && ((adviser) => givenAdvice({ ...asker, adviser, closeMs: lastCloseOf(host.agent) })),
       nowNs,
       after: (delayNs, run) => mail.at(nowNs() + delayNs, run),
-      record: (event) => options.onDecision?.(event),
+      record: (event) => {
+        options.onDecision?.(event);
+        options.choices?.onAdvice(event, () => host.heldSides());
+      },
     };
   }
 

@@ -5,6 +5,7 @@ import { estimate, sideOf } from "../../runs/performance/statistics/estimate.ts"
 import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
+import { type Dice, isBeyondDice, rangeText } from "../repeat/dice.ts";
 import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import { type FixedAnswers, fixedText } from "./fixed-answers.ts";
 import { dayText } from "../../data/time/time-zones.ts";
@@ -91,6 +92,8 @@ interface Evidence {
   readonly fixed: BacktestRecord;
   readonly gaps: Gaps;
   readonly shifts: Shifts | undefined;
+  /** Of `--repeat`. */
+  readonly dice: Dice | undefined;
 }
 
 export function judgeGaps(evidence: Evidence): ModelWorth {
@@ -121,15 +124,22 @@ export function judgeGaps(evidence: Evidence): ModelWorth {
   };
 }
 
-function verdictOf({ rival: { label }, record, fixed, gaps, shifts }: Evidence): {
+function verdictOf({ rival: { label }, record, fixed, gaps, shifts, dice }: Evidence): {
   verdict: ModelWorth["verdict"];
   words: string;
 } {
   const open = (words: string): ReturnType<typeof verdictOf> => ({ verdict: "no clear difference", words });
-  const { gap } = gaps.periods[0];
+  const { gap, withFixed } = gaps.periods[0];
   if ((record.advisers ?? []).every(({ answered }) => answered === 0))
     return open(`The model gave no answer, so the comparison with ${label} says nothing about it.`);
-  if (haveSameTrades(record, fixed)) return open(`The model added nothing to ${label}: both made the same trades.`);
+  const hasDice = dice !== undefined && dice.high > dice.low;
+  const sign = sideOf(gap) === "below" ? -1 : 1;
+  if (hasDice && !isBeyondDice(sign * (dice.mean - withFixed), dice))
+    return open(
+      `The model's runs, from ${rangeText(dice)}, show no clear difference from the ${signed(percentText(withFixed))} of ${label}.`,
+    );
+  if (!hasDice && haveSameTrades(record, fixed))
+    return open(`The model added nothing to ${label}: both made the same trades.`);
   if (sideOf(gap) === "below") return { verdict: "worse", words: `The model did worse than ${label}.` };
   if (sideOf(gap) === "open" || shifts === undefined)
     return open(`There is no clear sign that the model added anything to ${label}.`);

@@ -42,7 +42,13 @@ export class BarMail {
     return this.#answeredNs;
   }
 
-  ask(agent: HostedAgent, service: string, request: unknown, latencyNs: Nanos | undefined): number {
+  ask(
+    agent: HostedAgent,
+    service: string,
+    request: unknown,
+    latencyNs: Nanos | undefined,
+    onFailure?: () => void,
+  ): number {
     const askedNs = Math.max(agent.nowNs, this.#answeredNs);
     const question = {
       service,
@@ -51,7 +57,10 @@ export class BarMail {
       askedNs,
       latencyNs,
     };
-    return this.post(question, (answer) => agent.handlers.onAnswer?.(agent, answer));
+    return this.post(question, (answer) => {
+      if (answer.error !== undefined) onFailure?.();
+      agent.handlers.onAnswer?.(agent, answer);
+    });
   }
 
   /** @returns the question's number */

@@ -14,12 +14,17 @@ import type { LabOptions } from "./options.ts";
 import { CONFIRM_COST, LUCK_SHAPE, workersFor } from "./workers.ts";
 import { type DatedTrade, RecordDays } from "../../runs/performance/record-days.ts";
 import { openAdvice } from "../advice/open-advice.ts";
+import { A_REPEAT_COUNT, isRepeatCount } from "../repeat/repeat-count.ts";
+import { asOneRun, hasAnswers } from "../repeat/one-run.ts";
+import { openRepeats } from "../repeat/open-repeats.ts";
 
 export interface BacktestCall extends LabOptions, LuckRequest {
   /** `false` skips the reruns, as `--no-check` does; `true` adds those of `--check`. */
   readonly check?: boolean;
   /** Fixed answers to compare the advisers' model with, such as "risk.share=1". */
   readonly against?: string | readonly string[];
+  /** How many times to run a strategy that has advisers or services, to measure the model's dice. */
+  readonly repeat?: number;
 }
 
 /** What a run did. Times are Unix milliseconds, and money is in the account's currency. */
@@ -54,6 +59,7 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   using prepared = await prepare("backtest", options, {
     check: z.boolean(),
     against: z.string().or(z.array(z.string())),
+    repeat: z.custom(isRepeatCount, `expected ${A_REPEAT_COUNT}`),
     ...LUCK_SHAPE,
   });
   const { file, sources } = prepared;
@@ -67,7 +73,8 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   if (runs !== undefined && (file === undefined || hasArrays))
     throw new UserError("backtest: runs: a stored run must be repeatable, so its strategy and data must be files");
   checkRequest(options, { file, inputs, runs: 1, option: CONFIRM_COST });
-  const alone = await runChecked({
+  const repeated = await openRepeats({ file, inputs, settings }, options.repeat);
+  const first = await runChecked({
     file,
     inputs,
     settings,
@@ -77,10 +84,12 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
     isCostConfirmed: options.confirmCost,
     keepsConsole: true,
     onDecision: advice?.onDecision,
+    choices: repeated?.choices,
   });
+  const alone = (await repeated?.completed(first)) ?? (hasAnswers(first) ? asOneRun(first) : first);
   const real = (await advice?.compared(alone)) ?? alone;
   const checked =
-    luck === undefined
+    luck === undefined || repeated?.stop !== undefined
       ? real
       : await withLuck(real, { ...options, luck }, workersFor({ file, inputs, settings }), runs);
   const stored =
@@ -96,6 +105,7 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
           settings,
         });
   if (stored !== undefined) advice?.storeDecisions(stored.directory.path);
+  if (repeated?.stop !== undefined) throw repeated.stop;
   const results =
     stored?.results ?? resultsOf({ ...checked.record, trials: { sharpes: [performanceOf(checked.record).sharpe] } });
   return { ...backtestSummary(checked, results, stored?.directory.path), ...tradingOf(checked.record) };

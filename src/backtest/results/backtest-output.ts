@@ -47,6 +47,8 @@ export interface BacktestSummary
   readonly harderMarkets?: CheckedBacktest["harderMarkets"];
   readonly advisers?: CheckedBacktest["record"]["advisers"];
   readonly against?: CheckedBacktest["against"];
+  /** Of `--repeat`. */
+  readonly repeat?: CheckedBacktest["repeat"];
   /** If it was asked for. */
   readonly luck?: CheckedBacktest["luck"];
   /** Its folder, if it was stored. */
@@ -54,7 +56,7 @@ export interface BacktestSummary
 }
 
 export function backtestSummary(
-  { record, layers, harderMarkets, luck, against }: CheckedBacktest,
+  { record, layers, harderMarkets, luck, against, repeat }: CheckedBacktest,
   results: Results,
   run?: string,
 ): BacktestSummary {
@@ -85,6 +87,7 @@ export function backtestSummary(
     ...(harderMarkets && { harderMarkets }),
     ...(record.advisers && { advisers: record.advisers }),
     ...(against && { against }),
+    ...(repeat && { repeat }),
     ...(luck && { luck }),
     run,
   };
@@ -158,7 +161,11 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
   return { directory, results, complete };
 }
 
-function writePerformance(directory: RunDirectory, { record, luck, against }: CheckedBacktest, results: Results): void {
+function writePerformance(
+  directory: RunDirectory,
+  { record, luck, against, repeat }: CheckedBacktest,
+  results: Results,
+): void {
   const pending = (record.findings ?? []).filter((finding) => isPendingFinding(finding));
   const unfinishedChecks = pending.length === 0 ? undefined : [...new Set(pending.map(({ check }) => check))];
   const figures = resultFigures(results);
@@ -167,6 +174,7 @@ function writePerformance(directory: RunDirectory, { record, luck, against }: Ch
     luck,
     advisers: record.advisers,
     against,
+    repeat,
     unfinishedChecks,
     summary: summaryOf(results),
   });

@@ -3,6 +3,7 @@ import { meanOrNull } from "../../core/statistics/descriptive.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
 import type { Difference } from "../../runs/performance/statistics/estimate.ts";
+import { isBeyondDice, rangeText } from "../repeat/dice.ts";
 import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import type { TraderRun } from "./run-trader.ts";
 
@@ -95,6 +96,12 @@ export function comparisonOf(first: TraderRun, second: TraderRun): Pairing {
     return open(
       `lessons were not tested, since none was ever shown (reviews: ${a.reviews + b.reviews}, failed: ${a.failedReviews + b.failedReviews})`,
     );
+  const [ours, theirs] = [first.repeat, second.repeat];
+  if (ours !== undefined && theirs !== undefined && (ours.high > ours.low || theirs.high > theirs.low)) {
+    const sign = pairing.verdict === VERDICTS.below ? -1 : 1;
+    if (isBeyondDice(sign * (ours.mean - theirs.mean), ours, theirs)) return pairing;
+    return open(`its runs, from ${rangeText(ours)}, do not stand apart from the other's, from ${rangeText(theirs)}`);
+  }
   return agree(({ record }) => record.fills.map(({ timeMs, side, qty, price }) => [timeMs, side, qty, price]))
     ? open("both made the same trades, so any gap is the model's cost")
     : pairing;

@@ -8,6 +8,7 @@ import type { DecisionTotals } from "../../trading/decision-log.ts";
 import { askAdviser, askService, type BarQuestion, type RecordedAnswer } from "../model-calls/answers.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
+import { noteTraderStep } from "../repeat/trader-choices.ts";
 import { OrderTape } from "../orders/order-tape.ts";
 import { backtest, type BacktestOptions } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
@@ -26,7 +27,7 @@ export interface TraderRun extends CheckedBacktest {
   readonly steps: readonly Buffer[];
 }
 
-interface TraderJob {
+interface TraderJob extends Pick<BacktestOptions, "repeat" | "choices"> {
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   /** Replaces some of those, as another history does. */
@@ -42,7 +43,7 @@ interface TraderJob {
  */
 export async function runTrader(
   trader: CandleTrader,
-  { inputs, settings, variant, model, onProgress }: TraderJob,
+  { inputs, settings, variant, model, onProgress, repeat, choices }: TraderJob,
 ): Promise<TraderRun> {
   const [tape, log] = [new OrderTape(), new DecisionLog()];
   const steps: Buffer[] = [];
@@ -54,6 +55,7 @@ export async function runTrader(
     Math.max(...series.map((bars) => bars.lastMs)),
   ];
   log.listeners.add((event) => void steps.push(Buffer.from(`${JSON.stringify(event)}\n`)));
+  if (choices !== undefined) log.listeners.add((event) => noteTraderStep(choices, event));
   const lessons = { reviews: 0, failedReviews: 0, wereShown: false };
   log.listeners.add((event) => {
     if (event.kind === "begun") lessons.wereShown ||= [event.snapshot["lessons"] ?? []].flat().length > 0;
@@ -66,20 +68,22 @@ export async function runTrader(
     ...(settings.traders === undefined ? withTrader(inputs, trader) : inputs),
     ...variant,
     name: trader.name,
+    repeat,
+    choices,
     onCommand: tape.onCommand,
     onDecision: (event) => log.add(event),
   });
   const outside = new Outside(inputs.services);
   const answerTo = async (question: BarQuestion): Promise<RecordedAnswer> => {
     const { key, askedNs, latencyNs = 0, service } = question;
-    if (question.isAdvice === true) return askAdviser(model.advise, question);
+    if (question.isAdvice === true) return askAdviser(model.advise, question, repeat);
     // Of the rest, only the question of a trader has a key. The others come from members that are code.
     if (key === undefined) return askService(outside, question);
     onProgress?.(askedNs / 1e6 / (lastMs - firstMs), firstMs + askedNs / 1e6);
     const asker = members.find(({ name }) => service === serviceOfMember(name, MODEL_SERVICE)) ?? trader;
     // The agent's clock may jump over a weekend between two requests, which must not shorten the real wait.
     const request = { ...(question.request as ModelRequest), timeoutMs: Math.ceil(asker.settings.timeout / 1e6) };
-    return { key, askedNs, latencyNs, content: { answer: await model.answer(request) } };
+    return { key, askedNs, latencyNs, content: { answer: await model.answer(request, repeat) } };
   };
   let step = run.next();
   try {

@@ -5,6 +5,7 @@ import { modelCaveats } from "../../runs/performance/findings/models.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
+import { rangeText } from "../repeat/dice.ts";
 import { outcomeOf } from "./evaluation.ts";
 import type { Baselines, Outcome, Pairing, Regimes } from "./evaluation.ts";
 import type { TraderRun } from "./run-trader.ts";
@@ -62,10 +63,11 @@ export function pairingTable(
   return {
     title: `Against ${label}: ${verdict === "no clear difference" ? verdict : `${runs[0].trader.name} is ${verdict}`}`,
     remark: caveat ?? `${change(mean)} a week over ${plural(count, "paired week")}, ${interval}`,
-    head: ["", "return", "trades", "model cost"],
+    head: ["", "return", ...(runs[0].repeat === undefined ? [] : ["all runs"]), "trades", "model cost"],
     rows: runs.map((run) => [
       `${run.trader.name}${run.totals.isStandIn ? " (stand-in)" : ""}`,
       change(outcomeOf(run.record).totalReturn),
+      ...(run.repeat === undefined ? [] : [rangeText(run.repeat)]),
       numberText(run.record.trades.length, 0),
       costText(run),
     ]),

@@ -43,6 +43,8 @@ import { type Check, pendingFinding } from "../../backtest/checks/check.ts";
 import { mayMeetDefaultLimits } from "../../backtest/checks/default-limits.ts";
 import { Interrupted } from "../../backtest/engine/interruption.ts";
 import { LUCK } from "../../backtest/luck/luck.ts";
+import { asOneRun, hasAnswers, REPEAT } from "../../backtest/repeat/one-run.ts";
+import { openRepeats } from "../../backtest/repeat/open-repeats.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 import { backtestText, uncheckedLine } from "./backtest-text.ts";
 import { previousRunLine } from "./previous-run-line.ts";
@@ -56,6 +58,7 @@ const INSTRUMENT_ROWS_MAX = 6;
 
 export interface BacktestCommandOptions extends AdviceFlags, BacktestFlags, LuckRequest, MarketFlags, PythonFlags {
   readonly against?: readonly string[];
+  readonly repeat?: number;
   readonly workers?: number;
   readonly check?: boolean;
   readonly cache?: boolean;
@@ -99,6 +102,12 @@ export async function backtestCommand(
       await openAdvisers(unadvised, { ...options, renewsUnusable: options.cache === false }, bar),
     );
     const { inputs, settings } = advice ?? unadvised;
+    const show = (share: number, text: string): void => bar.update(share, text);
+    if (options.repeat !== undefined && options.queueUrl !== undefined)
+      throw new UserError(
+        "--queue: the runs of --repeat share one cache and one cap, which other machines cannot reach: leave it out",
+      );
+    const repeated = await openRepeats({ file, inputs, settings, show }, options.repeat);
     bar.clear();
     // V8 may otherwise double it during a long recording, although no more is in use.
     if (inputs.book !== undefined) keepYoungGenerationSmall();
@@ -117,14 +126,13 @@ export async function backtestCommand(
       isCostConfirmed: options.confirmCost === true,
       outsideTests: await outsideTestsOf(options),
     };
-    const isPlayedOnce = !checks.isChecked && !checks.isCompared && options.against === undefined;
+    const isPlayedOnce = !checks.isChecked && !checks.isCompared && (options.against ?? options.repeat) === undefined;
     const [book, ...otherBooks] = [inputs.book, ...(inputs.otherBooks ?? [])].map(
       (each) => each && { ...each, isPlayedOnce },
     );
     const isTold = options.json !== true && !terminal.isQuiet;
     const storing = { runs: options.runs, started, command: commandLine(args), code, sources, inputs, settings };
     const isReportLate = checks.isChecked && isFromPython(options);
-    const show = (share: number, text: string): void => bar.update(share, text);
     using checking = new DisposableStack();
     let kept: { readonly stored: StoredBacktest; readonly ctrlC: CtrlC } | undefined;
     const keep = (sofar: CheckedBacktest, pending: readonly Check[]): NonNullable<typeof kept> => {
@@ -156,6 +164,7 @@ export async function backtestCommand(
               show,
               onRun: (sofar, pending) => keep(sofar, pending).ctrlC,
               onDecision: advice?.onDecision,
+              choices: repeated?.choices,
               onDivided: isTold
                 ? (venues, currency) => logInstruments(terminal, { instruments: [], venues, currency })
                 : undefined,
@@ -174,11 +183,15 @@ export async function backtestCommand(
       checks.isChecked || checks.isCompared || mayMeetDefaultLimits(checked.record) ? complete() : stored.results;
 
     const { against, luck } = options;
+    if (repeated !== undefined) {
+      checked = await repeated.completed(checked, ctrlC);
+      results = complete();
+    }
     if (advice !== undefined && against !== undefined) {
       checked = await unlessInterrupted(checked, ctrlC, () => advice.compared(checked, show, ctrlC));
       results = complete();
     }
-    if (luck !== undefined) {
+    if (luck !== undefined && repeated?.stop === undefined) {
       const { withLuck } = await import("../../backtest/luck/backtest-luck.ts");
       const { withWorkers } = await import("./with-workers.ts");
       const job = { sources, inputs, settings, bar, runs: luck };
@@ -196,6 +209,7 @@ export async function backtestCommand(
         `${backtestText(checked, results, notices)}${previousRunLine(directory.path)}Report: ${directory.report}`,
       );
     checking.dispose();
+    if (repeated?.stop !== undefined) throw repeated.stop;
     if (ctrlC.signal.aborted || unfinished.length > 0) {
       terminal.log("Interrupted. The result is kept, with the checks that had ended.");
       return ExitCode.interrupted;
@@ -226,9 +240,10 @@ function goOn(): void {
   // Without a listener, the program would exit.
 }
 
-/** Of `--against` and `--luck`, if they were asked for and have not ended. */
-function unfinishedFindings({ against, luck }: CheckedBacktest, options: BacktestCommandOptions): Finding[] {
+/** Of `--repeat`, `--against` and `--luck`, if they were asked for and have not ended. */
+function unfinishedFindings({ repeat, against, luck }: CheckedBacktest, options: BacktestCommandOptions): Finding[] {
   const findings: Finding[] = [];
+  if (options.repeat !== undefined && repeat === undefined) findings.push(pendingFinding({ name: REPEAT }));
   if (options.against !== undefined && against === undefined) findings.push(pendingFinding({ name: "against" }));
   if (options.luck !== undefined && luck === undefined) findings.push(pendingFinding({ name: LUCK }));
   return findings;
@@ -236,7 +251,8 @@ function unfinishedFindings({ against, luck }: CheckedBacktest, options: Backtes
 
 function withUnfinished(checked: CheckedBacktest, options: BacktestCommandOptions): CheckedBacktest {
   const findings = [...unfinishedFindings(checked, options), ...(checked.record.findings ?? [])];
-  return { ...checked, record: { ...checked.record, findings } };
+  const reported = { ...checked, record: { ...checked.record, findings } };
+  return options.repeat === undefined && hasAnswers(checked) ? asOneRun(reported) : reported;
 }
 
 /** @returns the backtest with a further test, or as it was after Ctrl-C */

@@ -11,6 +11,7 @@ import { styled } from "../shell/terminal.ts";
 import type { DataNotices } from "./data-notices.ts";
 import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { luckLines } from "./luck-text.ts";
+import { repeatText } from "./repeat-text.ts";
 
 /** The verdict must wait for the checks, which take several times as long as the run. This line need not. */
 export function uncheckedLine({ performance: { totalReturn, maxDrawdown, sharpe }, record }: Results): string {
@@ -28,12 +29,14 @@ export function backtestText(checked: CheckedBacktest, results: Results, notices
   const isUntold = ({ sentence }: { readonly sentence: string }): boolean =>
     doubts.every((doubt) => doubt.sentence !== sentence);
   const ofHarderMarkets = harderMarkets.map((row) => harderMarketLine(row));
+  const hasModel = (record.advisers ?? checked.repeat) !== undefined;
   const paragraphs = [
     resultsText(results, { ...summary, doubts }).replace(/^Verdict: .*/m, (line) => styled("bold", line)),
     freqtradeText(results.findings),
     ofHarderMarkets.length === 0 ? "" : screenText([HARDER_MARKETS_HEAD, ...ofHarderMarkets]),
     layers === undefined ? "" : screenText(layersText(layers).split("\n")),
-    ...(record.advisers === undefined ? [] : (record.tables ?? [])).map((table) => reportTableText(table)),
+    ...(hasModel ? (record.tables ?? []) : []).map((table) => reportTableText(table)),
+    repeatText(results, doubts),
     ...against.filter(isUntold).map(({ sentence }) => wrap(printable(sentence), 80).join("\n")),
     luckLines(luck, results, doubts).trimStart(),
   ];

@@ -2,6 +2,7 @@
 import type { BacktestData } from "../../backtest/inputs/backtest-data.ts";
 import { checkRequest } from "../../backtest/luck/luck-request.ts";
 import { type Luck, lackOfHistory, LUCK_DAYS_MIN } from "../../backtest/luck/luck.ts";
+import { REPEAT } from "../../backtest/repeat/one-run.ts";
 import { bareSymbolOf } from "../../backtest/venues/venue-names.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
@@ -19,7 +20,7 @@ import { CONFIRM_COST } from "./luck-options.ts";
 import { stepToPaper, type Tested } from "./steps-after.ts";
 
 /** The options of `backtest` that the next command has no use for. */
-const BACKTEST_ONLY = /^--(?:dashboard|port|compare|against|luck|all-histories|check|no-check|no-cache)(?:=|$)/;
+const BACKTEST_ONLY = /^--(?:dashboard|port|compare|against|repeat|luck|all-histories|check|no-check|no-cache)(?:=|$)/;
 const LUCK_HISTORIES = "99";
 /** Fewer give no verdict. */
 const LUCK_HISTORIES_MIN = 19;
@@ -48,6 +49,8 @@ export function stepByVerdict(judged: Judged): string | undefined {
   if (record.madeUp !== undefined) return stepToRealData(judged.inputs);
   const critical = results.findings.filter(({ severity }) => severity === "critical");
   if (record.fills.length === 0 || critical.some(({ check }) => check !== "profit")) return undefined;
+  // Neither paper nor a test of one run says much while the model's dice decide the result.
+  if (results.findings.some(({ check, severity }) => check === REPEAT && severity === "warning")) return undefined;
   const isLuckTested = luck !== undefined && hasTellingCount(luck);
   if (critical.length > 0 || (isLuckTested && mayBeLuck(luck))) return stepToSweep(judged);
   // What endangers a hedged pair is a rally that liquidates its short leg.

@@ -27,6 +27,7 @@ import { logInstruments, periodWarnings } from "./backtest-command.ts";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
 import { luckLines } from "./luck-text.ts";
 import { previousRunLine } from "./previous-run-line.ts";
+import { repeatText } from "./repeat-text.ts";
 import { marketModelOf } from "./market-options.ts";
 import { planSwarmTraders } from "./trader-swarm.ts";
 import { planTraders } from "./trader-plan.ts";
@@ -61,7 +62,13 @@ export async function traderCommand(
   for (const note of ownNotes(inputs.dataFindings)) terminal.log(note);
   if (isDry) {
     if (options.json === true)
-      terminal.outJson({ expected: entrants.map(({ expected }) => expected), cached, usdMax, tokensMax });
+      terminal.outJson({
+        expected: entrants.map(({ expected }) => expected),
+        runs: plan.runs,
+        cached,
+        usdMax,
+        tokensMax,
+      });
     return ExitCode.ok;
   }
 
@@ -94,7 +101,8 @@ export async function traderCommand(
       summary: { ...backtestSummary(run, stored.results, stored.directory.path), model, ...evaluation },
     };
   };
-  if (stop !== undefined) {
+  // Once every trader has a whole run, a stop in the further ones still leaves the full report.
+  if (stop !== undefined && runs.length < entrants.length) {
     for (const [at, { trader }] of runs.entries())
       terminal.log(`${trader.name} has finished. Report: ${store(at, []).directory.report}`);
     throw stop;
@@ -105,7 +113,8 @@ export async function traderCommand(
     return {
       table: pairingTable([runs[0], run], label, pairing),
       line: `Report of ${run.trader.name}: ${directory.report}`,
-      summary: { label, ...pairing, ...summary },
+      // The rival's own `verdict` takes the place of the pairing's.
+      summary: { label, ...pairing, comparison: pairing.verdict, ...summary },
     };
   });
   // Stored last, so that it is the latest run.
@@ -116,17 +125,21 @@ export async function traderCommand(
   if (options.json === true) terminal.outJson({ ...summary, against: rivals.map((rival) => rival.summary) });
   else {
     if (!terminal.isQuiet) logInstruments(terminal, runs[0].record);
+    const { doubts } = summaryOf(results);
+    const ofRepeat = repeatText(results, doubts);
     const tables = (results.record.tables ?? []).map((each) => `${reportTableText(each)}\n`);
     terminal.out(
       [
-        resultsText(results) + luckLines(runs[0].luck, results, summaryOf(results).doubts).slice(0, -1),
+        resultsText(results) + luckLines(runs[0].luck, results, doubts).slice(0, -1),
         ...tables,
+        ...(ofRepeat === "" ? [] : [`${ofRepeat}\n`]),
         ...rivals.map(({ line }) => line),
         `${rivals.length === 0 ? previousRunLine(directory.path) : ""}Report: ${directory.report}`,
       ].join("\n"),
     );
     if (!terminal.isQuiet) terminal.out(`Next: ${commandLine(["decisions", directory.path])}`);
   }
+  if (stop !== undefined) throw stop;
   const dead = runs.flatMap((run) => run.allTotals).find((totals) => failedDecisions({ totals }) === totals.decisions);
   if (dead !== undefined)
     throw new UserError(`every decision of ${dead.agent} failed, the last with: ${dead.lastFailure}`, {
@@ -148,10 +161,12 @@ export async function openTraders(
   return { plan, traders: new TraderRuns(plan, join(options.runs, CACHE_FILE), createTerminal(options)) };
 }
 
-function planText({ entrants, usdMax, tokensMax }: TraderPlan, cached: CacheReach): string {
+function planText({ entrants, runs, usdMax, tokensMax }: TraderPlan, cached: CacheReach): string {
   const lines = entrants.flatMap(({ rows }) => rows.map(([name, text]) => `${name}: ${text}`));
+  if (runs > 1)
+    lines.push(`Repeats: ${runs} runs${entrants.length > 1 ? " of each trader" : ""}, at ${runs} times that cost`);
   const restUsd = entrants.reduce(
-    (sum, { expected }, at) => sum + (expected.usd?.[0] ?? 0) * (1 - cached.shares[at]),
+    (sum, { expected }, at) => sum + runs * (expected.usd?.[0] ?? 0) * (1 - cached.shares[at]),
     0,
   );
   const done = cached.shares.reduce((sum, share) => sum + share, 0) / entrants.length;
@@ -159,8 +174,8 @@ function planText({ entrants, usdMax, tokensMax }: TraderPlan, cached: CacheReac
   const rest = restUsd > 0 ? `; the rest costs about ${moneyText(restUsd)} USD or more` : "";
   const reach =
     done === 1
-      ? "the whole run, so nothing will be paid"
-      : `${Math.floor(100 * done)}% of the run and count towards the cap${rest}`;
+      ? `${runs === 1 ? "the whole run" : "all runs"}, so nothing will be paid`
+      : `${Math.floor(100 * done)}% of the ${runs === 1 ? "run" : "runs"} and count towards the cap${rest}`;
   if (cached.answers > 0) lines.push(`Cached: earlier answers (${cached.answers}) cover ${reach}`);
   const caps = [
     ...(entrants.some(({ expected }) => expected.usd !== null) ? [`${moneyText(usdMax)} USD (--max-cost)`] : []),

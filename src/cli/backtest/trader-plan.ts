@@ -35,6 +35,7 @@ export interface TraderFlags extends AdviceFlags, BacktestFlags {
   readonly trader?: string;
   readonly against?: readonly string[];
   readonly anonymise?: boolean;
+  readonly repeat?: number;
 }
 
 export interface Entrant {
@@ -58,6 +59,8 @@ export interface TraderPlan {
   readonly entrants: readonly Entrant[];
   /** Whether the advisers of a swarm's other members have a model. */
   readonly paysAdvisers?: boolean;
+  /** How often each entrant is run. It is 1 without `--repeat`. */
+  readonly runs: number;
   readonly usdMax: number;
   readonly tokensMax: number;
 }
@@ -83,7 +86,7 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
   const entrants = read.map((own) =>
     entrantOf({ ...own, longOnly: first.longOnly, leftOut: first.leftOut }, { inputs, settings, flags }),
   );
-  return { sources, inputs, settings, entrants, ...capsOf(entrants, flags) };
+  return { sources, inputs, settings, entrants, runs: flags.repeat ?? 1, ...capsOf(entrants, flags) };
 }
 
 export function capsOf(entrants: readonly Entrant[], flags: TraderFlags): Pick<TraderPlan, "usdMax" | "tokensMax"> {

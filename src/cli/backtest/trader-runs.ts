@@ -9,7 +9,12 @@ import { CappedModel } from "../../backtest/model-calls/capped-model.ts";
 import { ModelStop } from "../../backtest/model-calls/model-stop.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
 import type { TraderRun } from "../../backtest/trader/run-trader.ts";
-import { modelFindings } from "../../backtest/trader/trader-report.ts";
+import { failedDecisions, modelFindings } from "../../backtest/trader/trader-report.ts";
+import { advisersOf } from "../../backtest/advice/advised.ts";
+import { ChoiceLog } from "../../backtest/repeat/choice-log.ts";
+import { type Roll, rollOf, withDice } from "../../backtest/repeat/with-dice.ts";
+import { asOneRun } from "../../backtest/repeat/one-run.ts";
+import { withWholeRuns } from "../../backtest/repeat/repeat-count.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import type { LuckRequest } from "../../backtest/luck/luck-request.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
@@ -20,7 +25,7 @@ import {
   sweepInputsOf,
   withAgent,
 } from "../../backtest/sweep/run-variant.ts";
-import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -31,8 +36,15 @@ import type { Entrant, TraderPlan } from "./trader-plan.ts";
 export interface CacheReach {
   readonly answers: number;
   readonly usd: number;
-  /** Of each trader's run, the part that needs no new answer. */
+  /** Of each trader's runs, the part that needs no new answer. */
   readonly shares: readonly number[];
+}
+
+/** One run of one trader. */
+interface Heat {
+  readonly entrant: Entrant;
+  /** The number of a further run of `--repeat`. The first has none. */
+  readonly repeat: number | undefined;
 }
 
 /** Runs a command's traders under one cap: first as far as the cache goes, and then with the model. */
@@ -43,13 +55,21 @@ export class TraderRuns {
   readonly #log: (text: string) => void;
   readonly #model: CappedModel;
   readonly #interrupt = new AbortController();
+  /** Round by round, so that a stop leaves all traders with about as many runs. */
+  readonly #heats: readonly Heat[];
+  /** Of each trader's first run. */
   readonly #finished = new Map<Entrant, TraderRun>();
+  /** Of each run that is whole, with `--repeat`. */
+  readonly #rolls = new Map<Heat, Roll>();
   /** Of the present run: the times of its first and its latest request. */
   #reached = { share: 0, firstMs: Infinity, lastMs: 0 };
 
   constructor(plan: TraderPlan, cacheFile: string, terminal: ReturnType<typeof createTerminal>) {
     this.#plan = plan;
     this.#cacheFile = cacheFile;
+    this.#heats = Array.from({ length: plan.runs }).flatMap((_, round) =>
+      plan.entrants.map((entrant) => ({ entrant, repeat: round === 0 ? undefined : round + 1 })),
+    );
     this.#bar = new ProgressBar(terminal);
     this.#log = (text): void => {
       this.#bar.clear();
@@ -61,36 +81,59 @@ export class TraderRuns {
 
   /** Sends nothing. Each request depends on the answers before it, so only a run can tell what is cached. */
   async rehearse(): Promise<CacheReach> {
-    const answer = async (request: ModelRequest): Promise<ModelAnswer> => {
-      const known = await this.#model.known(request);
+    const answer = async (request: ModelRequest, repeat?: number): Promise<ModelAnswer> => {
+      const known = await this.#model.known(request, repeat);
       if (known === undefined) throw new ModelStop("the cache ends here");
       return known;
     };
-    const shares = this.#plan.entrants.map(() => 0);
+    const { entrants, runs } = this.#plan;
+    const runsCovered = entrants.map(() => 0);
     // The services of a swarm's other members have no cache, so a rehearsal would call them.
     const hasServices = Object.keys(this.#plan.inputs.services).length > 0;
-    for (const [at, entrant] of this.#plan.entrants.entries()) {
-      if (!isPaid(entrant) || hasServices || !existsSync(this.#cacheFile)) continue;
-      const end = await this.#run(entrant, { answer, advise: answer });
-      shares[at] = end instanceof ModelStop ? Math.min(0.99, this.#reached.share) : 1;
+    for (const heat of this.#heats) {
+      if (!isPaid(heat.entrant) || hasServices || !existsSync(this.#cacheFile)) continue;
+      const stop = await this.#run(heat, { answer, advise: answer });
+      runsCovered[entrants.indexOf(heat.entrant)] += stop === undefined ? 1 : Math.min(0.99, this.#reached.share);
     }
+    const shares = runsCovered.map((covered) => covered / runs);
     return { answers: this.#model.cached.requests, usd: this.#model.cached.microUsd / 1e6, shares };
   }
 
-  /** @returns the runs that ended before a stop, if there is one */
+  /** @returns the first run of each trader that has ended one before a stop, with what its further runs have shown */
   finish(): Promise<{ runs: TraderRun[]; stop?: ModelStop }> {
     return this.#paying(async () => {
+      const stop = await this.#runAll();
       const runs: TraderRun[] = [];
       for (const entrant of this.#plan.entrants) {
-        const end = this.#finished.get(entrant) ?? (await this.#run(entrant, this.#model));
-        if (end instanceof ModelStop) {
-          this.#log(this.#stopText(runs.length));
-          return { runs, stop: end };
-        }
-        runs.push(await this.#withDefaultLimits(entrant, end));
+        const run = this.#finished.get(entrant);
+        if (run === undefined) break;
+        runs.push(this.#withDice(entrant, await this.#withDefaultLimits(entrant, run)));
       }
-      return { runs };
+      return { runs, ...(stop && { stop }) };
     });
+  }
+
+  async #runAll(): Promise<ModelStop | undefined> {
+    const { entrants, runs } = this.#plan;
+    for (const [at, heat] of this.#heats.entries()) {
+      const isWhole = heat.repeat === undefined ? this.#finished.has(heat.entrant) : this.#rolls.has(heat);
+      const stop = isWhole ? undefined : await this.#run(heat, this.#model);
+      if (stop === undefined) continue;
+      if (heat.repeat === undefined) this.#log(this.#stopText(at));
+      return runs === 1 ? stop : withWholeRuns(stop, this.#rolls.size, runs * entrants.length);
+    }
+    return undefined;
+  }
+
+  #withDice(entrant: Entrant, run: TraderRun): TraderRun {
+    const { inputs, runs, paysAdvisers = false } = this.#plan;
+    const asksOthers = paysAdvisers || ownServicesOf(inputs).length > 0;
+    const hasDice =
+      asksOthers || run.allTotals.some((totals) => !totals.isStandIn && failedDecisions({ totals }) < totals.decisions);
+    if (runs === 1) return hasDice ? asOneRun(run) : run;
+    const rolls = this.#heats.flatMap((heat) => (heat.entrant === entrant ? (this.#rolls.get(heat) ?? []) : []));
+    const noDice = isPaid(entrant) ? "Every decision of the model has failed" : "A scripted stand-in has decided";
+    return withDice(run, { runs, rolls, noDice: hasDice ? undefined : noDice });
   }
 
   /** @throws {UserError} unless the user has agreed to pay for so many runs of the first trader */
@@ -116,7 +159,7 @@ export class TraderRuns {
     const { entrants, inputs, settings } = this.#plan;
     const shared = { ...settings, ...inputs };
     const run = async (given: SharedOptions, task: RunTask): Promise<BacktestRecord> => {
-      const variant = withAgent(given, await this.#freshAgent(), task);
+      const variant = withAgent(given, (await this.#freshCode()).agent, task);
       const ended = await runTrader(entrants[0].trader, { inputs, settings, variant, model: this.#model });
       return { ...ended.record, findings: [...(ended.record.findings ?? []), ...modelFindings(ended)] };
     };
@@ -139,7 +182,7 @@ export class TraderRuns {
       const payee = settings.traders && unrecordedPayeeOf(sources.agent);
       if (payee !== undefined) refuseRerun(payee);
       const job = {
-        inputs: { ...inputs, agent: await this.#freshAgent() },
+        inputs: { ...inputs, ...(await this.#freshCode()) },
         settings: { ...settings, limits: { ...settings.limits, ...limits } },
         model: this.#model,
       };
@@ -163,8 +206,12 @@ export class TraderRuns {
     }
   }
 
-  async #run(entrant: Entrant, model: Pick<CappedModel, "answer" | "advise">): Promise<TraderRun | ModelStop> {
-    const { entrants, inputs, settings, tokensMax } = this.#plan;
+  /** @returns what has stopped the run, if it is not whole */
+  async #run(heat: Heat, model: Pick<CappedModel, "answer" | "advise">): Promise<ModelStop | undefined> {
+    const { entrant, repeat } = heat;
+    const { inputs, settings, runs, tokensMax } = this.#plan;
+    const choices = runs === 1 ? undefined : new ChoiceLog(advisersOf(inputs.agent));
+    const ofRuns = runs === 1 ? "" : `  run ${repeat ?? 1} of ${runs}`;
     let [firstMs, shownMs] = [Infinity, 0];
     const onProgress = (share: number, lastMs: number): void => {
       firstMs = Math.min(firstMs, lastMs);
@@ -173,17 +220,23 @@ export class TraderRuns {
       shownMs = performance.now();
       const usd =
         isPaid(entrant) && tokensMax === Infinity ? `  ${moneyText(this.#model.paid.microUsd / 1e6)} USD paid` : "";
-      this.#bar.update((entrants.indexOf(entrant) + share) / entrants.length, `${timeText(lastMs).slice(0, 10)}${usd}`);
+      this.#bar.update(
+        (this.#heats.indexOf(heat) + share) / this.#heats.length,
+        `${timeText(lastMs).slice(0, 10)}${ofRuns}${usd}`,
+      );
     };
     try {
       const run = await runTrader(entrant.trader, {
-        inputs: { ...inputs, agent: await this.#freshAgent() },
+        inputs: { ...inputs, ...(await this.#freshCode()) },
         settings,
         model,
         onProgress,
+        repeat,
+        choices,
       });
-      this.#finished.set(entrant, run);
-      return run;
+      if (repeat === undefined) this.#finished.set(entrant, run);
+      if (choices !== undefined) this.#rolls.set(heat, rollOf(run, choices));
+      return undefined;
     } catch (error) {
       if (error instanceof ModelStop) return error;
       throw error;
@@ -193,9 +246,11 @@ export class TraderRuns {
   }
 
   /** A swarm's other members are loaded anew for each run, so that no state of their modules passes on. */
-  async #freshAgent(): Promise<TraderPlan["inputs"]["agent"]> {
+  async #freshCode(): Promise<Pick<TraderPlan["inputs"], "agent" | "services">> {
     const { inputs, settings, sources } = this.#plan;
-    return settings.traders === undefined ? inputs.agent : loadFreshAgent(resolve(sources.agent));
+    if (settings.traders === undefined) return { agent: inputs.agent, services: inputs.services };
+    const { create: agent, services } = await loadFreshModule(resolve(sources.agent));
+    return { agent, services };
   }
 
   #stopText(at: number): string {

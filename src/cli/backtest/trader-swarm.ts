@@ -53,6 +53,7 @@ export async function planSwarmTraders(file: string, flags: TraderFlags): Promis
     settings: { ...settings, traders, ...(advice && { advice }) },
     entrants: [joined(inputs.name, entrants)],
     paysAdvisers: models.length > 0,
+    runs: flags.repeat ?? 1,
     usdMax,
     tokensMax: flags.maxTokens ?? Math.min(tokensMax, usualTokensMax(models)),
   };

@@ -48,6 +48,7 @@ const BY_WEIGHT = [
   "warning advisers",
   "warning contamination",
   // The profit may be chance.
+  "warning repeat",
   "warning walk-forward",
   "warning luck",
   "warning against",
