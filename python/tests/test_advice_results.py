@@ -66,3 +66,11 @@ def test_a_class_asks_a_model_and_a_sweep_reuses_the_answers(settings: dict[str,
     assert swept.best.advisers.equals(result.advisers)
     with pytest.raises(FileNotFoundError, match="a sweep keeps no questions"):
         _ = swept.best.decisions
+
+
+def test_repeated_runs_ask_anew(settings: dict[str, Any]) -> None:
+    paid = Script.requests
+    result = backtest(ADVISED, walk(30)[-6:], model="script", model_option=settings, repeat=3, **QUICK)
+    assert Script.requests - paid == 15
+    assert list(result.repeats.index) == [1, 2, 3]
+    assert result.summary["repeat"]["compared"] == 15

@@ -74,6 +74,19 @@ test.each([
   expect(repeat?.agreement).toBeCloseTo(0.5, 0.7);
 });
 
+test("an exit and a small sale that rebalances are different decisions", async () => {
+  let asked = 0;
+  // Both runs buy at each even question. At each odd one, the first run sells all, and the second a little.
+  const { model } = await modelThat(() => {
+    const [run, question] = [Math.floor(asked / 10), asked++ % 10];
+    return question % 2 === 0 ? 1 : 0.9 * run;
+  });
+  const act = "agent.target({ [market.symbol]: 0.9 * share }, { tolerance: 0 });";
+  const strategy = withService("trims", model.baseUrl, act);
+  const { repeat } = await backtest({ strategy, data: { ACMEUSD: walk(3, 11) }, check: false, repeat: 2 });
+  expect(repeat).toMatchObject({ compared: 6, agreement: 1 / 6 });
+});
+
 test("questions that fail in both runs add no agreement", async () => {
   const flip = coin();
   const { model } = await servedModel(({ closeMs }) =>

@@ -60,7 +60,7 @@ export class BarAdvice {
       after: (delayNs, run) => mail.at(nowNs() + delayNs, run),
       record: (event) => {
         options.onDecision?.(event);
-        options.choices?.onAdvice(event, () => host.heldSides());
+        options.choices?.onAdvice(event, () => host.heldLots());
       },
     };
   }

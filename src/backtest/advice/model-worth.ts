@@ -5,7 +5,7 @@ import { estimate, sideOf } from "../../runs/performance/statistics/estimate.ts"
 import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
-import { type Dice, isBeyondDice, rangeText } from "../repeat/dice.ts";
+import { type Dice, isGapBeyondDice, rangeText } from "../repeat/dice.ts";
 import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import { type FixedAnswers, fixedText } from "./fixed-answers.ts";
 import { dayText } from "../../data/time/time-zones.ts";
@@ -133,8 +133,7 @@ function verdictOf({ rival: { label }, record, fixed, gaps, shifts, dice }: Evid
   if ((record.advisers ?? []).every(({ answered }) => answered === 0))
     return open(`The model gave no answer, so the comparison with ${label} says nothing about it.`);
   const hasDice = dice !== undefined && dice.high > dice.low;
-  const sign = sideOf(gap) === "below" ? -1 : 1;
-  if (hasDice && !isBeyondDice(sign * (dice.mean - withFixed), dice))
+  if (hasDice && !isGapBeyondDice(sideOf(gap), dice.mean - withFixed, dice))
     return open(
       `The model's runs, from ${rangeText(dice)}, show no clear difference from the ${signed(percentText(withFixed))} of ${label}.`,
     );

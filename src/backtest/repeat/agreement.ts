@@ -48,20 +48,28 @@ function* compareTurns(
     const symbols = traded.get(ours.agent);
     if (symbols === undefined && traded.size === 0) yield true;
     for (const symbol of symbols ?? [])
-      if (ours.sides.get(symbol) === theirs.sides.get(symbol)) yield haveAlikeOrders(ours, theirs, symbol);
+      if (sideHeld(ours, symbol) === sideHeld(theirs, symbol)) yield haveAlikeOrders(ours, theirs, symbol);
   }
 }
 
+/** 1 if long, -1 if short, and 0 if flat. */
+function sideHeld({ positions }: Turn, symbol: string): number {
+  return Math.sign(positions.get(symbol) ?? 0);
+}
+
 function haveAlikeOrders(ours: Turn, theirs: Turn, symbol: string): boolean {
-  const held = ours.sides.get(symbol) ?? 0;
+  const held = [ours, theirs].map(({ positions }) => Math.abs(positions.get(symbol) ?? 0));
   return (["buy", "sell"] as const).every((side) => {
     const sizes = [ours, theirs].map(({ orders }) => (orders.get(symbol) ?? NO_ORDERS)[side]);
-    const [smaller, larger] = [Math.min(...sizes), Math.max(...sizes)];
-    if (smaller === 0) return larger === 0;
-    // The size of an exit follows from earlier decisions.
-    const isExit = side === "buy" ? held < 0 : held > 0;
-    return isExit || larger <= SIZE_RATIO_MAX * smaller;
+    if (areAlike(sizes[0], sizes[1])) return true;
+    // Two runs that close positions of different sizes have decided the same.
+    const isExit = sideHeld(ours, symbol) === (side === "buy" ? -1 : 1);
+    return isExit && areAlike(sizes[0] / held[0], sizes[1] / held[1]);
   });
+}
+
+function areAlike(size: number, other: number): boolean {
+  return Math.max(size, other) <= SIZE_RATIO_MAX * Math.min(size, other);
 }
 
 /** By agent. A market that no run has traded would only add agreement for nothing. */

@@ -16,8 +16,8 @@ export interface Advised {
 export interface Turn {
   readonly agent: string;
   readonly timeMs: number;
-  /** By symbol, as the question was asked: 1 if long, and -1 if short. A flat market is left out. */
-  readonly sides: ReadonlyMap<string, number>;
+  /** By symbol, as the question was asked: negative if short, and in the unit of the orders. A flat market is left out. */
+  readonly positions: ReadonlyMap<string, number>;
   /** By symbol: the sizes of its orders, summed for each side. */
   readonly orders: Map<string, Record<"buy" | "sell", number>>;
   hasFailed: boolean;
@@ -53,9 +53,9 @@ export class ChoiceLog {
   }
 
   /** An agent asks a service, or an AI trader asks its model. */
-  onAsk(agent: string, timeMs: number, sides: Turn["sides"]): void {
+  onAsk(agent: string, timeMs: number, positions: Turn["positions"]): void {
     const key = `${agent} ${timeMs}`;
-    const turn = this.turns.get(key) ?? { agent, timeMs, sides, orders: new Map(), hasFailed: false };
+    const turn = this.turns.get(key) ?? { agent, timeMs, positions, orders: new Map(), hasFailed: false };
     this.turns.set(key, turn);
     this.#latestTurns.set(agent, turn);
   }
@@ -71,8 +71,8 @@ export class ChoiceLog {
   }
 
   onClose(agent: string, symbol: string): void {
-    const held = this.#latestTurns.get(agent)?.sides.get(symbol);
-    if (held !== undefined) this.onOrder(agent, { symbol, side: held > 0 ? "sell" : "buy", size: Infinity });
+    const held = this.#latestTurns.get(agent)?.positions.get(symbol);
+    if (held !== undefined) this.onOrder(agent, { symbol, side: held > 0 ? "sell" : "buy", size: Math.abs(held) });
   }
 
   onOrder(agent: string, { symbol, side, size }: ChosenOrder): void {
@@ -83,10 +83,10 @@ export class ChoiceLog {
     turn.orders.set(symbol, sizes);
   }
 
-  /** @param sidesNow tells the sides that the asking agent holds */
-  onAdvice(event: DecisionEvent, sidesNow: () => Turn["sides"]): void {
+  /** @param positionsNow tells what the asking agent holds */
+  onAdvice(event: DecisionEvent, positionsNow: () => Turn["positions"]): void {
     const { agent, adviser = "", decision } = event;
-    if (event.kind === "begun" && this.#isAllText) this.onAsk(agent, Date.parse(event.time), sidesNow());
+    if (event.kind === "begun" && this.#isAllText) this.onAsk(agent, Date.parse(event.time), positionsNow());
     if (event.kind === "ended" && event.failure !== null && this.#isAllText) this.onFailure(agent);
     const deciding = this.#decidingFields.get(adviser);
     if (deciding === undefined || deciding.size === 0) return;

@@ -21,6 +21,15 @@ export function isBeyondDice(lead: number, ...all: readonly Pick<Dice, "low" | "
   return all.every(({ low, high }) => lead > high - low);
 }
 
+/** Whether a gap in return is beyond the dice, and on the side on which the first runs have found it. */
+export function isGapBeyondDice(
+  side: "above" | "below" | "open",
+  gap: number,
+  ...all: readonly Pick<Dice, "low" | "high">[]
+): boolean {
+  return isBeyondDice({ above: gap, below: -gap, open: Math.abs(gap) }[side], ...all);
+}
+
 export function rangeText({ low, high }: Pick<Dice, "low" | "high">): string {
   return `${signed(percentText(low))} to ${signed(percentText(high))}`;
 }

@@ -8,7 +8,7 @@ const ORDER_TOOLS = new Set(["place_market_order", "place_limit_order"]);
 export function noteTraderStep(choices: ChoiceLog, event: DecisionEvent): void {
   const { agent, adviser, decision } = event;
   if (adviser !== undefined || decision.endsWith(".review")) return;
-  if (event.kind === "begun") choices.onAsk(agent, Date.parse(event.time), sidesIn(event.snapshot));
+  if (event.kind === "begun") choices.onAsk(agent, Date.parse(event.time), positionsIn(event.snapshot));
   if (event.kind === "ended" && event.failure !== null) choices.onFailure(agent);
   if (event.kind !== "call") return;
 
@@ -20,7 +20,7 @@ export function noteTraderStep(choices: ChoiceLog, event: DecisionEvent): void {
     choices.onOrder(agent, { symbol, side, size: Number(quantity) });
 }
 
-function sidesIn(snapshot: Facts): Map<string, number> {
-  const positions = (snapshot["positions"] ?? []) as readonly { readonly symbol: string; readonly direction: string }[];
-  return new Map(positions.map(({ symbol, direction }) => [symbol, direction === "long" ? 1 : -1]));
+function positionsIn(snapshot: Facts): Map<string, number> {
+  const shown = (snapshot["positions"] ?? []) as readonly Record<"symbol" | "direction" | "base_quantity", string>[];
+  return new Map(shown.map((each) => [each.symbol, (each.direction === "long" ? 1 : -1) * Number(each.base_quantity)]));
 }

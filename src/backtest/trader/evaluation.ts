@@ -3,7 +3,7 @@ import { meanOrNull } from "../../core/statistics/descriptive.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
 import type { Difference } from "../../runs/performance/statistics/estimate.ts";
-import { isBeyondDice, rangeText } from "../repeat/dice.ts";
+import { isGapBeyondDice, rangeText } from "../repeat/dice.ts";
 import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import type { TraderRun } from "./run-trader.ts";
 
@@ -98,8 +98,7 @@ export function comparisonOf(first: TraderRun, second: TraderRun): Pairing {
     );
   const [ours, theirs] = [first.repeat, second.repeat];
   if (ours !== undefined && theirs !== undefined && (ours.high > ours.low || theirs.high > theirs.low)) {
-    const sign = pairing.verdict === VERDICTS.below ? -1 : 1;
-    if (isBeyondDice(sign * (ours.mean - theirs.mean), ours, theirs)) return pairing;
+    if (isGapBeyondDice(sideOf(pairing.weeklyGap), ours.mean - theirs.mean, ours, theirs)) return pairing;
     return open(`its runs, from ${rangeText(ours)}, do not stand apart from the other's, from ${rangeText(theirs)}`);
   }
   return agree(({ record }) => record.fills.map(({ timeMs, side, qty, price }) => [timeMs, side, qty, price]))
