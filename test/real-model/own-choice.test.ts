@@ -30,8 +30,8 @@ beforeAll(async () => {
 });
 
 test("a real model trades by its own choice, is asked each question once, and is not needed for a replay", async () => {
-  // At temperature 0 this model always says "down". At 1 it says "up" about four times in ten, so that fewer than one
-  // run in a million has no purchase.
+  // At temperature 0 this model always says "down". At 1 it says "up" about one time in three, so that only a few
+  // runs in a million have no purchase.
   const options = { provider: "ollama", baseUrl: server.baseUrl, temperature: 1, knowledgeEnds: "2024-11" };
   const strategy = join(import.meta.dirname, "up-or-down.ts");
   const flags = [...DATA, ...modelFlags(OLLAMA_MODEL, options), "--against", "forecaster.move=up"];
