@@ -1,8 +1,8 @@
 import json
+import socket
 import subprocess
 import sys
 import threading
-import urllib.request
 from pathlib import Path
 from typing import Any
 
@@ -11,7 +11,7 @@ import pandas as pd
 import pytest
 from notebook_parts import in_cell
 
-from tradeswarm import EngineError, Model, backtest, engine_command
+from tradeswarm import EngineError, Model, Service, backtest, engine_command
 
 CLOSES = np.round(100 * np.exp(np.random.default_rng(1).normal(0, 0.01, 60).cumsum()), 2)
 CANDLES = pd.DataFrame(
@@ -48,13 +48,14 @@ def test_a_class_of_a_cell_trades_on_frames(form: str, capsys: pytest.CaptureFix
     assert "answers" not in json.loads((result.run / "backtest.json").read_text())
 
 
-@pytest.mark.parametrize("use", ["import openai", "urlopen"])
-def test_a_class_that_may_pay_is_tested_for_luck_only_once_that_is_confirmed(use: str) -> None:
-    body = f"\n def on_bar(self, bar):\n  if bar.close < 0:\n   {use}"
-    strategy = in_cell(body, urlopen=urllib.request.urlopen)
+CONNECTS = "\n def on_start(self):\n  socket().connect_ex(('127.0.0.1', 9))"
+
+
+def test_a_class_that_connects_is_tested_for_luck_only_once_that_is_confirmed() -> None:
+    strategy = in_cell(CONNECTS + "\n def on_bar(self, bar): pass", socket=socket.socket)
     days = CANDLES.set_axis(pd.date_range("2024-01-01", periods=60))
-    with pytest.raises(EngineError, match=r"calls (openai|urllib).* 3 runs"):
-        backtest(strategy, days, luck=2)
+    with pytest.raises(EngineError, match=r"connects to 127.0.0.1:9.*confirm.cost"):
+        backtest(strategy, days, luck=2, timeout="10m")
     result = backtest(strategy, days, luck=2, confirm_cost=True, check=False, timeout="10m")
     assert result.summary["luck"]["histories"] == 2
     assert result.summary["luck"]["failed"] == 0
@@ -111,10 +112,20 @@ def test_a_class_of_a_cell_has_models_which_outlast_their_files() -> None:
     subprocess.run([sys.executable, "-m", "tradeswarm", "replay", result.run], check=True)
 
 
-def test_a_class_that_may_pay_is_not_run_again_under_the_default_limits() -> None:
-    body = "\n def on_bar(self, bar):\n  if bar.close < 0:\n   import openai"
+def test_a_class_that_connects_is_not_run_again_under_the_default_limits() -> None:
+    body = CONNECTS + "\n def on_bar(self, bar):"
     body += "\n  self.target({'DATA': 0.9 * (bar.close != 84)})"
     closes = pd.Series([100.0, 100, 100, 60, 60, 84, 84, 84, 70, 70, 100], pd.date_range("2024-01-01", periods=11))
-    result = backtest(in_cell(body), closes, confirm_cost=True, check=False, timeout="10m")
+    result = backtest(in_cell(body, socket=socket.socket), closes, confirm_cost=True, check=False, timeout="10m")
     assert result.with_default_limits is None
-    assert "would call openai again" in " ".join(result.findings["sentence"])
+    assert "would call 127.0.0.1:9 again" in " ".join(result.findings["sentence"])
+
+
+def test_a_class_takes_its_service_from_the_cell_along() -> None:
+    body = """
+ services = {"team": Service(lambda close: {"share": int(close) % 2}, otherwise={"share": 0})}
+ def on_bar(self, bar): self.ask("team", bar.close)
+ def on_answer(self, advice): self.target({"DATA": 0.5 * advice.answer["share"]})"""
+    result = backtest(in_cell(body, Service=Service), CANDLES, check=False, timeout="10m")
+    assert result.summary["advisers"][0]["answered"] == len(CANDLES) - 1
+    assert len(result.fills) > 0

@@ -111,7 +111,7 @@ export interface AskOptions {
    * long as the service did. By the wall clock it arrives when it comes.
    */
   readonly latencyNs?: Nanos;
-  /** For an adviser: a short text that its answer bears, such as a symbol. The model does not see it. */
+  /** For a strategy's adviser or service: a short text that only its answer bears, such as a symbol. */
   readonly tag?: string;
 }
 
@@ -279,11 +279,13 @@ export interface Note {
 export interface Answer {
   /** The id that `ask` returned. */
   readonly question: number;
-  /** Undefined if a service has failed. An adviser's is always there, and within its bounds. */
+  /** After a failure it is `otherwise`, which a service need not have. An adviser's is always within its bounds. */
   readonly answer?: unknown;
-  /** Why there is no answer, or why an adviser's is `otherwise`. */
+  /** Why there is no answer, or why it is `otherwise`. */
   readonly error?: string;
   readonly adviser?: string;
+  /** Set if a strategy has asked one of its own file's services. */
+  readonly service?: string;
   readonly tag?: string;
 }
 

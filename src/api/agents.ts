@@ -72,6 +72,7 @@ export type {
 } from "../agents/strategy/strategy-calls.ts";
 export type { PlainBook, PlainLevel, QuoteLadder } from "../agents/strategy/books/book-calls.ts";
 export type { Advice, Adviser, AnswerField } from "../agents/advice/adviser.ts";
+export type { ServiceTerms } from "../agents/advice/own-service.ts";
 export type { BookSettings } from "../agents/strategy/books/book-settings.ts";
 export type { PlainHolding } from "../agents/strategy/plain-holding.ts";
 export type { ModelFeatures } from "../agents/models/model-features.ts";

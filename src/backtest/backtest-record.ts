@@ -13,11 +13,9 @@ import type { VenueSummary } from "./venues/backtest-venues.ts";
 import type { ShortMargin } from "./portfolio/short-margin.ts";
 import type { RateSummary } from "./ticks/order-rate.ts";
 import type { AdviserSummary } from "../runs/performance/findings/advisers.ts";
-import type { AskModel } from "./model-calls/answers.ts";
+import type { Askers } from "./model-calls/answers.ts";
 
-export interface BacktestOptions extends StageOptions {
-  /** Set if an adviser has a model. */
-  readonly askModel?: AskModel | undefined;
+export interface BacktestOptions extends StageOptions, Askers {
   /** The number of a further run of `--repeat`, whose questions are asked anew. The first run has none. */
   readonly repeat?: number | undefined;
   /** In place of the columns that came with the bars. */

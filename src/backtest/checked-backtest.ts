@@ -19,7 +19,7 @@ import { compareLayers, LAYERS, type LayerRow, layersFinding } from "./layers/co
 import { type Checkpoint, OrderTape } from "./orders/order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
 import type { BacktestSettings } from "./settings.ts";
-import { unrecordedPayeeOf, unrecordedModelOf } from "./model-calls/paid-calls.ts";
+import { connectedPeerOf } from "./model-calls/paid-calls.ts";
 import { orderRateFindings } from "./orders/order-rate-findings.ts";
 import {
   LIVE_LIMITS,
@@ -41,7 +41,7 @@ export interface Checks {
   readonly isChecked: boolean;
   readonly isThorough: boolean;
   readonly isCompared: boolean;
-  /** Whether the checks may rerun a strategy that pays a model each time. */
+  /** Whether the checks may rerun a strategy that connects to a server or asks a model each time. */
   readonly isCostConfirmed?: boolean | undefined;
   readonly outsideTests?: readonly OutsideTest[] | undefined;
 }
@@ -86,8 +86,6 @@ export function runChecked(job: Job): Promise<CheckedBacktest> {
 
 async function run(job: Job): Promise<CheckedBacktest> {
   const { file, inputs, settings, show, isThorough, isCompared, outsideTests = [] } = job;
-  const paid = job.isChecked && job.isCostConfirmed !== true ? unrecordedModelOf(file) : undefined;
-  const isChecked = job.isChecked && paid === undefined;
   beginJob([inputs.bars, ...inputs.others]);
   using _ = keepTables();
   let [phase, shownMs] = ["trading", 0];
@@ -113,6 +111,9 @@ async function run(job: Job): Promise<CheckedBacktest> {
       inputs.services,
     ),
   );
+  const peer = connectedPeerOf(file);
+  const paid = job.isCostConfirmed === true ? undefined : peer;
+  const isChecked = job.isChecked && paid === undefined;
   const { checkpoints } = tape;
   const optionsOfRerun = async (change: Partial<BacktestOptions>): Promise<BacktestOptions> => ({
     ...options,
@@ -144,16 +145,17 @@ async function run(job: Job): Promise<CheckedBacktest> {
   };
   const checks = isChecked ? [...checksOf(subject), ...harderMarketChecks(subject), ...memberChecks(subject)] : [];
   if (mayMeetDefaultLimits(record)) {
-    const payee = isChecked ? unrecordedModelOf(file) : unrecordedPayeeOf(file);
     const rerunUnder: RerunUnder = (limits) =>
-      payee === undefined
+      peer === undefined || isChecked
         ? freeRerun({ limits: { ...settings.limits, ...limits }, ignoresDenials: true })
-        : refuseRerun(payee);
+        : refuseRerun(peer);
     checks.unshift({ name: LIVE_LIMITS, run: () => tryDefaultLimits(record, rerunUnder) });
   }
-  if (isCompared) checks.unshift(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
+  if (isCompared && paid === undefined)
+    checks.unshift(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
   const outcomes = new Map<Check, CheckOutcome>(checks.map((check) => [check, { finding: pendingFinding(check) }]));
-  const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, paid)];
+  const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, job.isChecked ? paid : undefined)];
+  if (isCompared && paid !== undefined) settled.push(uncomparedFinding(paid));
   const sofar = (): CheckedBacktest =>
     withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
 
@@ -186,12 +188,17 @@ function layersCheck(...comparing: Parameters<typeof compareLayers>): Check {
   return { name: LAYERS, run: compare };
 }
 
-/** @param paid the model that each rerun would call, if that is why there is none */
+function uncomparedFinding(peer: string): Finding {
+  const sentence = `The market models were not compared: each run would connect to ${peer}, which --confirm-cost allows.`;
+  return { check: LAYERS, severity: "not checked", sentence };
+}
+
+/** @param paid where each rerun would connect to, if that is why there is none */
 function skippedFinding(record: BacktestRecord, paid: string | undefined): Finding {
   const remedy =
     paid === undefined
       ? "leave out --no-check"
-      : `about eleven reruns would each call ${paid}, which --confirm-cost allows`;
+      : `the strategy connects to ${paid}, which may cost money in each of about eleven reruns. Make that call in a service, whose answers are reused, or add --confirm-cost`;
   const sentence = `Look-ahead, ${isOfMaker(record) ? "latency and queue" : "warm-up and delay"} were not checked: ${remedy}.`;
   return { check: "reruns", severity: "not checked", sentence };
 }
@@ -226,7 +233,7 @@ function withOutcomes(
         ...findings.filter(({ check }) => check === LAYERS),
         ...withOutsideTests([...findings.filter(({ check }) => check !== LAYERS), ...settled], outsideTests),
         ...shortenedFindings(findings),
-        ...serviceFindings(answers),
+        ...serviceFindings(answers, { isCounted: record.advisers !== undefined }),
       ],
     },
     orders,

@@ -3,10 +3,10 @@ import { Outside, type Services } from "../kernel/outside.ts";
 import {
   answerer,
   askAdviser,
-  askService,
   type BarQuestion,
   recaller,
   refuseNew,
+  serviceAsker,
   type RecordedAnswer,
 } from "./model-calls/answers.ts";
 import type { BarDesk } from "./orders/bar-desk.ts";
@@ -21,7 +21,7 @@ import { speltAsBars } from "./inputs/spellings.ts";
 import { recordOf, start } from "./engine/started-backtest.ts";
 import { swarmBacktest } from "./swarm/swarm-backtest.ts";
 import { swarmOf } from "../runs/inputs/swarm-module.ts";
-import { advisersOf } from "./advice/advised.ts";
+import { hasAnswerers } from "./advice/advised.ts";
 import { withAdviceTotals } from "./advice/with-advice-totals.ts";
 
 export type { BacktestOptions, BacktestRecord };
@@ -110,9 +110,10 @@ export async function runWithServices(
 ): Promise<{ record: BacktestRecord; answers: RecordedAnswer[] }> {
   const outside = new Outside(services ?? {});
   const recall = recaller(earlier);
+  const askService = serviceAsker(outside, options);
   const ask = (question: BarQuestion): Promise<RecordedAnswer> => {
     if (question.isAdvice === true) return askAdviser(options.askModel, question, options.repeat);
-    return services === undefined ? refuseNew(question) : askService(outside, question);
+    return services === undefined ? refuseNew(question) : askService(question);
   };
   const answers: RecordedAnswer[] = [];
   const run = backtest(options);
@@ -147,7 +148,7 @@ export async function runWithServices(
 
 /** A backtest that pauses at each of its agents' questions. */
 export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
-  return yield* advisersOf(options.agent).length > 0 ? withAdviceTotals(options, playWhole) : playWhole(options);
+  return yield* hasAnswerers(options.agent) ? withAdviceTotals(options, playWhole) : playWhole(options);
 }
 
 function* playWhole(options: BacktestOptions): Asking<BacktestRecord> {

@@ -9,7 +9,16 @@ import type { AnswerContent, Question } from "./questions.ts";
  * Answers questions of a run outside of it: it may wait, read files and use the network. It is called once for each
  * question; a replay takes the answers from the journal. The signal ends when the run does.
  */
-export type Service = (request: unknown, signal: AbortSignal) => unknown;
+export interface Service {
+  (request: unknown, signal: AbortSignal): unknown;
+  /** Set if it ends each call by a timeout of its own, so that `ANSWER_MS_MAX` does not hold. */
+  readonly hasOwnTimeout?: true;
+  /** Called at the end of a run that has asked it. A later run may ask it again. */
+  readonly close?: () => void;
+}
+
+/** Its message names the service, and is the answer's whole error. */
+export class ServiceFailure extends Error {}
 
 /** A service whose answers depend on its earlier ones. In a fork it is told of those that came from the journal. */
 export type RecallingService = Service & { recall(request: unknown, recorded: AnswerContent): void };
@@ -17,7 +26,7 @@ export type RecallingService = Service & { recall(request: unknown, recorded: An
 /** By name. */
 export type Services = Readonly<Record<string, Service>>;
 
-/** How long a service may take, by the wall clock. */
+/** How long a service without a timeout of its own may take, by the wall clock. */
 export const ANSWER_MS_MAX = 600_000;
 
 export interface TimedAnswer {
@@ -28,6 +37,7 @@ export interface TimedAnswer {
 /** What stands outside of a run and answers the questions of its actors. */
 export class Outside {
   readonly #services: Services;
+  readonly #asked = new Set<Service>();
   readonly #closing = new AbortController();
 
   constructor(services: Services) {
@@ -53,14 +63,17 @@ export class Outside {
       const known = Object.hasOwn(this.#services, service) ? this.#services[service] : undefined;
       if (known === undefined) found = failed(this.#unknown(service));
       else {
-        const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(ANSWER_MS_MAX)]);
+        this.#asked.add(known);
+        const closing = this.#closing.signal;
+        const signal = AbortSignal.any(known.hasOwnTimeout ? [closing] : [closing, AbortSignal.timeout(ANSWER_MS_MAX)]);
         // A service that changed the actor's own object would make the replay differ.
-        const answer = await Promise.race([known(structuredClone(request), signal), ended(signal)]);
+        const answer = await untilAborted(known(structuredClone(request), signal), signal);
         const problem = structuredProblem(content(answer));
         found = problem === undefined ? content(answer) : failed(`the answer of ${service} cannot be used: ${problem}`);
       }
     } catch (error) {
-      found = failed(`${service} failed: ${errorMessage(error)}`.slice(0, 10_000));
+      const message = error instanceof ServiceFailure ? error.message : `${service} failed: ${errorMessage(error)}`;
+      found = failed(message.slice(0, 10_000));
     }
     return found;
   }
@@ -74,6 +87,7 @@ export class Outside {
   /** Ends what is under way. */
   close(): void {
     this.#closing.abort();
+    for (const service of this.#asked) service.close?.();
   }
 
   #unknown(service: string): string {
@@ -82,10 +96,15 @@ export class Outside {
   }
 }
 
-function ended(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => {
-    const fail = (): void => reject(signal.reason instanceof Error ? signal.reason : new Error(String(signal.reason)));
-    if (signal.aborted) fail();
-    else signal.addEventListener("abort", fail, { once: true });
-  });
+/** A desk runs for months, so no listener may outlast its question. */
+async function untilAborted(coming: unknown, signal: AbortSignal): Promise<unknown> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  const fail = (): void => reject(signal.reason instanceof Error ? signal.reason : new Error(String(signal.reason)));
+  if (signal.aborted) fail();
+  signal.addEventListener("abort", fail);
+  try {
+    return await Promise.race([coming, promise]);
+  } finally {
+    signal.removeEventListener("abort", fail);
+  }
 }

@@ -1,50 +1,70 @@
 import { hash } from "node:crypto";
 
-import type { ModelAnswer, ModelRequest } from "../agents/ai/model-protocol.ts";
-import { FAILURES } from "../agents/ai/model-protocol.ts";
-import { tokensOf } from "../agents/ai/prices.ts";
+import type { ModelRequest } from "../agents/ai/model-protocol.ts";
 import { DurableMap } from "../store/durable-map.ts";
 
 /** Tools are half of a request, and the same for thousands of them. */
 const TOOL_HASHES = new WeakMap<object, string>();
+/** Begins the key of a failure that a stopped command has left for the one that goes on. */
+const LEFT = "left ";
 
-/** Paid answers by their requests. Each is on disk before it is used, so a killed run that starts over pays for none again. */
+/**
+ * Paid answers by their keys. Each is on disk before it is used, so a killed run that starts over pays for none again.
+ * A failure is no answer: it holds only for the present command, and the next one asks again.
+ */
 export class AnswerCache {
-  hits = 0;
-  misses = 0;
-  readonly #answers: DurableMap<ModelAnswer>;
+  /** Null stands for an entry that has been withdrawn. */
+  readonly #stored: DurableMap<unknown>;
+  readonly #failures = new Map<string, unknown>();
+  /** The keys of the failures that were left for this command, and are still on disk. */
+  readonly #takenOver: string[] = [];
 
-  private constructor(answers: DurableMap<ModelAnswer>) {
-    this.#answers = answers;
+  private constructor(stored: DurableMap<unknown>) {
+    this.#stored = stored;
   }
 
   static async open(path: string): Promise<AnswerCache> {
     return new AnswerCache(await DurableMap.open(path));
   }
 
-  get size(): number {
-    return this.#answers.size;
+  find(key: string): unknown {
+    return this.#stored.get(key);
   }
 
-  /** Lines that a kill has torn. Their requests are sent again. */
-  get damaged(): number {
-    return this.#answers.damaged;
+  keep(key: string, answer: unknown): void {
+    this.#withdrawTakenOver();
+    this.#stored.set(key, answer);
   }
 
-  get(request: ModelRequest, repeat?: number): ModelAnswer | undefined {
-    const known = this.#answers.get(requestKeyOf(request, repeat));
-    if (known !== undefined) this.hits++;
-    return known;
+  /** A failure of this command, or of a stopped one that it continues. */
+  findFailure(key: string): unknown {
+    if (this.#failures.has(key)) return this.#failures.get(key);
+    const left = this.#stored.get(LEFT + key) ?? undefined;
+    if (left === undefined) return undefined;
+    this.#failures.set(key, left);
+    this.#takenOver.push(key);
+    return left;
   }
 
-  /** Keeps replies, and refusals or cut replies that were paid for. An outage or a refused key is tried again. */
-  keep(request: ModelRequest, answer: ModelAnswer, repeat?: number): ModelAnswer {
-    this.misses++;
-    const isKept =
-      "reply" in answer ||
-      (FAILURES[answer.failure.kind] === "single" && answer.usage !== null && tokensOf(answer.usage) > 0);
-    if (isKept && request.model.provider !== "standIn") this.#answers.set(requestKeyOf(request, repeat), answer);
-    return answer;
+  noteFailure(key: string, failure: unknown): void {
+    this.#withdrawTakenOver();
+    this.#failures.set(key, failure);
+  }
+
+  /**
+   * For a command that stops halfway. Each request of an AI trader depends on all answers before it, so the command that goes
+   * on could use none of those after a failure that it asked again.
+   */
+  leaveFailures(keys: Iterable<string>): void {
+    this.#takenOver.length = 0;
+    for (const key of keys)
+      if (this.#stored.get(LEFT + key) !== this.#failures.get(key))
+        this.#stored.set(LEFT + key, this.#failures.get(key));
+  }
+
+  /** Once a command buys something, it has got further than the one that it continues. */
+  #withdrawTakenOver(): void {
+    for (const key of this.#takenOver.splice(0)) this.#stored.set(LEFT + key, null);
   }
 }
 

@@ -122,13 +122,13 @@ export default ({ market, indicators, parameters: { a = 5, b = 5, reads = 0, ask
 function project(files: Record<string, string> = {}) {
   const folder = folderOf({ "own.mjs": FILE, "ACME.csv": daysCsv(closesOf(1)), ...files });
   const log = join(folder, "log");
-  return async (name: string, vary: string[], parameters = {}, trials = 20) => {
+  return async (name: string, vary: string[], parameters = {}, trials = 20, confirmCost = false) => {
     writeFileSync(log, "");
     const file = join(folder, name);
     const inputs = await loadInputs({ agent: file, data: [join(folder, "ACME.csv")], reading: {} });
     const settings = settingsOf({ parameters });
     const swept = await runSweep({
-      ...workersFor({ file: undefined, inputs, settings }),
+      ...workersFor({ file: undefined, inputs, settings, confirmCost }),
       inputs: sweepInputsOf(file, inputs, settings),
       space: parseSpace({ vary, where: [] }),
       ...({ search: "random", trials, seeds: 1, objective: "sharpe", cache: true } as const),
@@ -149,12 +149,12 @@ test("a repeated sweep runs only its best variant", async () => {
   expect(await run("own.mjs", SUMS)).toMatchObject({ starts: 1, ends: 1, said: "20 runs (20 cached)" });
 });
 
-test("no probe asks a service or runs the client of a model, and the runs that stand for it are counted", async () => {
-  const run = project({ "paid.mjs": `${FILE}\nconst unused = () => import("openai");` });
+test("no probe asks a service or runs a strategy that may connect, and the runs that stand for it are counted", async () => {
+  const run = project({ "paid.mjs": FILE });
   const said = "20 runs, and 1 more before their start was known";
   // The best variant's second run has its answer from the first.
   expect(await run("own.mjs", SUMS, { asks: true })).toMatchObject({ ends: 22, questions: 21, said });
-  expect(await run("paid.mjs", SUMS)).toMatchObject({ starts: 22, ends: 22, said });
+  expect(await run("paid.mjs", SUMS, {}, 20, true)).toMatchObject({ starts: 22, ends: 22, said });
 });
 
 test.each([

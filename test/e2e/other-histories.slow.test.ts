@@ -66,15 +66,6 @@ test("no service is called until the cost of all runs is confirmed", async () =>
   expect(readFileSync(place.file("calls"), "utf8")).toBe("xxxx");
 });
 
-test("a strategy in Python with a model's client is not rerun unasked, not even by the checks", async () => {
-  place.write("paid/openai.py", "");
-  place.write("paid/asks.py", `import openai\n${readFileSync(place.file("dip.py"), "utf8")}`);
-  expect(JSON.stringify(await json(`backtest paid/asks.py ${ONE}`))).toContain("would each call openai");
-  expect(JSON.stringify(await json(`backtest paid/asks.py ${ONE} --confirm-cost`))).not.toContain("would each call");
-  expect((await run(`backtest paid/asks.py ${ONE} --compare`)).stderr).toContain("calls openai");
-  expect((await run(`sweep paid/asks.py ${ONE} --vary oversold=30,35`)).stderr).toMatch(/calls openai.* 2 runs/);
-});
-
 test.each([
   [`stress dip.ts ${ONE} --days 5`, "--days is for a twin"],
   [`stress dip.ts ${ONE} --market twin.yaml`, "with --data, expected one of bars"],

@@ -12,6 +12,7 @@ import { END } from "../../src/dashboard/playback/playback.ts";
 import { findRuns } from "../../src/dashboard/project/find-runs.ts";
 import { packAgent } from "../../src/lab/fleet/pack-work.ts";
 import { reduce } from "../../src/runs/dashboard/reduce.ts";
+import { ASKER } from "../services/paid-server.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
 const home = new Workplace();
@@ -177,7 +178,7 @@ test.each([
   [["backtest", "up.ts", "book.yaml"], "the member book is a swarm itself"],
   [["backtest", "up.ts", "gone.ts"], "there is no file"],
   [["backtest", "up.ts", "more.csv"], "as in --data a.csv --data b.csv"],
-  [["backtest", "up.ts", "paid.py", "--luck", "3"], "the member paid calls openai"],
+  [["backtest", "up.ts", "paid.py", "--luck", "3"], "the member paid calls the service team"],
   [["train", "book.yaml", "--ahead", "1d"], "name one of its members"],
   [["sweep", ...PAIR, "--vary", "side.days=2,3"], "the swarm has no member side"],
   [["sweep", "up.ts", TRADER, "--vary", "up.days=2,3"], "the member trader is an AI trader"],
@@ -185,10 +186,7 @@ test.each([
   [["backtest", join(ROOT, "examples/three-agents.yaml")], "list them under members"],
 ])("%j is refused", async (args, reason) => {
   const place = newPlace();
-  place.write(
-    "paid.py",
-    `${readFileSync(join(ROOT, "examples/swarm/connors.py"), "utf8")}def ask():\n    import openai\n`,
-  );
+  place.write("paid.py", ASKER.py("http://127.0.0.1:9"));
   const { code, stderr } = await place.run(...args, ...DATA);
   expect([code, stderr]).toEqual([2, expect.stringContaining(reason)]);
 });

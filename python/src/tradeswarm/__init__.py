@@ -10,6 +10,7 @@ from .strategy.books import Book, Books, Level
 from .strategy.events import Note, PeerMessage, Quote, Signal
 from .strategy.indicator import Indicator
 from .strategy.models import Model
+from .strategy.services import Service
 from .strategy.texts import KnownText, Texts
 from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent, Target, Trade
 from .tables.strategy import TableStrategy
@@ -59,6 +60,7 @@ __all__ = [
     "OrderEvent",
     "PeerMessage",
     "Quote",
+    "Service",
     "Signal",
     "Strategy",
     "TableStrategy",

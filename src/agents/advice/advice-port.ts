@@ -3,9 +3,11 @@ import type { History } from "../ai/history.ts";
 import type { Bill } from "../ai/model-budget.ts";
 import type { ModelSettings } from "../ai/settings.ts";
 import type { DecisionEvent, ModelStanding } from "../decision-event.ts";
+import type { Answer } from "../port.ts";
 import type { AdviceSettings } from "./adviser.ts";
 import type { ModelLine, Payer } from "./model-line.ts";
-import type { Outcome } from "./question.ts";
+import type { LoadedService } from "./own-service.ts";
+import type { Failure, Outcome, Terms } from "./question.ts";
 
 /** What the advisers of one agent's life need of its host. */
 export interface AdvicePort {
@@ -24,6 +26,10 @@ export interface AdvicePort {
   /** Runs code as an event of this life, and not at all once that has ended. */
   after(delayNs: Nanos, run: () => void): void;
   record(event: DecisionEvent): void;
+  /** It calls back even if the agent has failed meanwhile, so that the cost is settled. */
+  askService(service: LoadedService, terms: Terms, done: (sent: Pick<Answer, "answer" | "error">) => void): void;
+  /** Why no further question to a service can leave now; undefined if one can. */
+  serviceRefusal?(): Failure | undefined;
   /** Counts a request in the totals until it is settled, since a desk pays for one that its end cuts off. @returns what undoes that */
   countOpen?(adviser: string, reserved: Bill): () => void;
   report?(change: Partial<ModelStanding>): void;
@@ -33,8 +39,9 @@ export interface AdvicePort {
 
 /** What `agent.ask` needs of a strategy's advisers. */
 export interface AdvisersLayer {
+  /** Whether the file has an adviser or a service of that name. */
   has(name: string): boolean;
-  /** @throws {TypeError} unless the file has a service of that name */
+  /** For any other name. @throws {TypeError} unless it may be that of another file's service */
   checkService(name: string): void;
   ask(name: string, facts: unknown, options?: { readonly latencyNs?: Nanos; readonly tag?: string }): number;
 }

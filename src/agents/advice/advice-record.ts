@@ -1,10 +1,11 @@
+import { exactJson } from "../../core/exact-json.ts";
 import { RollingHash } from "../../core/hash.ts";
 import { isoTimeAfter } from "../../core/iso-time.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { historyStamp } from "../ai/history.ts";
 import type { Bill } from "../ai/model-budget.ts";
 import { type ModelAnswer, recordedParts } from "../ai/model-protocol.ts";
-import type { DecisionStep, Facts } from "../decision-event.ts";
+import type { DecisionBegun, DecisionStep, Facts } from "../decision-event.ts";
 import type { HostedAgent } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { OrderEvent } from "../port.ts";
@@ -12,7 +13,8 @@ import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
 import type { HostedFill, OwnOrder } from "../strategy/working-orders.ts";
 import type { AdvicePort } from "./advice-port.ts";
 import type { AnswerValues, LoadedAdviser } from "./adviser.ts";
-import { type Failure, isOfModel, type Question, type Terms } from "./question.ts";
+import { OWN_FUNCTION } from "./own-service.ts";
+import { type Failure, isOfModel, isService, type Outcome, type Question, type Terms } from "./question.ts";
 
 /** Before any market data. */
 const EPOCH = "1600-01-01T00:00:00.000Z";
@@ -23,6 +25,10 @@ export interface Subject {
   readonly decision: string;
   readonly adviser: string;
 }
+
+type Introduction = Pick<DecisionBegun, "model" | "isStandIn" | "history" | "promptHash" | "prompt">;
+
+const OF_SERVICE: Introduction = { model: OWN_FUNCTION, isStandIn: false, promptHash: "" };
 
 interface SentOrder {
   readonly subject: Subject;
@@ -50,25 +56,44 @@ export class AdviceRecord {
   }
 
   onAsked({ adviser, tag }: Question, { decision, cause, model, facts: text }: Terms): void {
-    const { history } = this.#port;
     const facts: unknown = JSON.parse(text);
     const isObject = text.startsWith("{");
-    const isFirst = !this.#promptHashes.has(adviser);
     this.#add(
       { decision, adviser: adviser.name },
       {
         kind: "begun",
         time: isoTimeAfter(EPOCH, this.nowMs - EPOCH_MS).replace(".000Z", "Z"),
-        model: model?.name ?? "no model",
-        isStandIn: model === undefined,
-        ...(model && history && { history: historyStamp(model, history) }),
+        ...(isService(adviser) ? OF_SERVICE : this.#introductionOf(adviser, model)),
         wokenBy: [cause],
         ...(tag !== undefined && { tag }),
         snapshot: isObject ? (facts as Facts) : { facts },
-        promptHash: this.#hashOf(adviser),
-        ...(isFirst && { prompt: adviser.system }),
       },
     );
+  }
+
+  #introductionOf(adviser: LoadedAdviser, model: Terms["model"]): Introduction {
+    const { history } = this.#port;
+    const isFirst = !this.#promptHashes.has(adviser);
+    return {
+      model: model?.name ?? "no model",
+      isStandIn: model === undefined,
+      ...(model && history && { history: historyStamp(model, history) }),
+      promptHash: this.#hashOf(adviser),
+      ...(isFirst && { prompt: adviser.system }),
+    };
+  }
+
+  onServiceAnswer(subject: Subject, outcome: Outcome, { microUsd }: Bill, latencyNs: Nanos): void {
+    const failure = "failure" in outcome ? outcome.failure : undefined;
+    this.#add(subject, {
+      kind: "request",
+      latencyNs,
+      tokens: 0,
+      costMicroUsd: microUsd ?? 0,
+      ...(microUsd === undefined && { isPriceUnknown: true }),
+      text: "returned" in outcome ? exactJson(outcome.returned ?? null) : (failure?.message ?? ""),
+      failure: failure?.kind ?? null,
+    });
   }
 
   onRequest(subject: Subject, answer: ModelAnswer, { tokens, microUsd }: Bill, latencyNs: Nanos): void {

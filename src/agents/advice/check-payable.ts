@@ -1,20 +1,23 @@
 import { UserError } from "../../core/errors.ts";
 import { knownCostMicroUsd, TYPICAL_DECISION } from "../ai/prices.ts";
 import type { ModelSettings } from "../ai/settings.ts";
-import type { AdviceSettings, LoadedAdviser } from "./adviser.ts";
+import type { AdviceSettings, LoadedAdvisers } from "./adviser.ts";
 
 /** @throws {UserError} if a model's cost cannot be booked in the account's currency, or cannot be held to the cap */
-export function checkPayable(advisers: Iterable<LoadedAdviser>, settings: AdviceSettings, currency: string): void {
+export function checkPayable({ byName, services }: LoadedAdvisers, settings: AdviceSettings, currency: string): void {
   const { usdRate, usdInAll } = settings.budget;
-  for (const adviser of advisers) {
+  const checkBookable = (payee: string, microUsd = 0): void => {
+    if (microUsd > 0 && !currency.includes("USD") && usdRate === undefined)
+      throw new UserError(
+        `${payee} is paid in dollars, and the account is in ${currency}: add --model-budget usdRate=<${currency} for one dollar>`,
+      );
+  };
+  for (const { name, costMicroUsd } of services.values()) checkBookable(`the service ${name}`, costMicroUsd);
+  for (const adviser of byName.values()) {
     const model = adviser.modelUnder(settings.model);
     if (model === undefined) continue;
     if (usdInAll !== undefined) checkPriced(model);
-    const isPaid = (knownCostMicroUsd(model, TYPICAL_DECISION) ?? 0) > 0;
-    if (isPaid && !currency.includes("USD") && usdRate === undefined)
-      throw new UserError(
-        `${model.name} is paid in dollars, and the account is in ${currency}: add --model-budget usdRate=<${currency} for one dollar>`,
-      );
+    checkBookable(model.name, knownCostMicroUsd(model, TYPICAL_DECISION));
   }
 }
 

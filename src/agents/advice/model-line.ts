@@ -122,7 +122,8 @@ export function identityOf({ model, system, messages }: ModelRequest): string {
   return JSON.stringify([messages, system, provider, name, baseUrl, effort, temperature, outputTokensMax, strict]);
 }
 
-function shortfallOf(payer: Payer, wanted: Expense): ModelFailure | undefined {
+/** Why the budget has no room for an expense; undefined if it has. */
+export function shortfallOf(payer: Payer, wanted: Expense): ModelFailure | undefined {
   const { budget } = payer;
   const { usdInAll = Infinity } = budget;
   const message =

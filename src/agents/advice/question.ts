@@ -2,14 +2,25 @@ import type { Nanos } from "../../core/units.ts";
 import type { ModelSettings } from "../ai/settings.ts";
 import type { DecisionEnded } from "../decision-event.ts";
 import type { AnswerValues, LoadedAdviser } from "./adviser.ts";
+import type { LoadedService } from "./own-service.ts";
 
 export interface Failure {
   readonly kind: string;
   readonly message: string;
 }
 
-/** The model's answer, or why `otherwise` holds. */
-export type Outcome = { readonly answer: AnswerValues } | { readonly failure: Failure };
+/** The model's answer, what a service has returned, or why `otherwise` holds. */
+export type Outcome =
+  | { readonly answer: AnswerValues }
+  | { readonly returned: unknown }
+  | { readonly failure: Failure };
+
+/** Whom a strategy can ask. */
+export type Answerer = LoadedAdviser | LoadedService;
+
+export function isService(answerer: Answerer): answerer is LoadedService {
+  return "address" in answerer;
+}
 
 export function outcomeOfStep({ failure, answer = {} }: DecisionEnded): Outcome {
   return failure === null ? { answer } : { failure };
@@ -17,7 +28,7 @@ export function outcomeOfStep({ failure, answer = {} }: DecisionEnded): Outcome 
 
 export interface Question {
   readonly number: number;
-  readonly adviser: LoadedAdviser;
+  readonly adviser: Answerer;
   readonly tag: string | undefined;
   /** How many answers in a row have led to it. */
   readonly depth: number;
@@ -34,6 +45,8 @@ export interface Terms {
   readonly model: ModelSettings | undefined;
   /** As JSON. */
   readonly facts: string;
+  /** The same as a value, for a service. */
+  readonly request?: unknown;
   readonly latencyNs: Nanos | undefined;
   readonly deadlineNs: Nanos;
   /** Set if it goes back to a close. Its answer must then come before the next one. */
@@ -46,7 +59,7 @@ export interface Round {
   readonly endNs: Nanos;
 }
 
-export const WARMING_UP: Failure = { kind: "warmingUp", message: "no model is asked while orders are off" };
+export const WARMING_UP: Failure = { kind: "warmingUp", message: "nobody is asked while orders are off" };
 export const NO_MODEL: Failure = { kind: "noModel", message: "there is no model: name one with --model" };
 export const HALTED: Failure = { kind: "halted", message: "no model is asked while trading is halted" };
 export const RESTARTED: Failure = { kind: "restarted", message: "the strategy was restarted before the answer came" };

@@ -14,8 +14,9 @@ import { checkPayable } from "./check-payable.ts";
 import { consult } from "./consult.ts";
 import { budgetShareOf } from "./model-line.ts";
 import { FIRST_NUMBER, OpenQuestions } from "./open-questions.ts";
-import type { Failure, Outcome, Question, Round, Terms } from "./question.ts";
-import { BAR_IS_OVER, factsText, HALTED, isOfModel, NO_MODEL, RESTARTED, WARMING_UP } from "./question.ts";
+import { callService, serviceRequestOf, shownValues } from "./own-service.ts";
+import type { Answerer, Failure, Outcome, Question, Round, Terms } from "./question.ts";
+import { BAR_IS_OVER, factsText, HALTED, isOfModel, isService, NO_MODEL, RESTARTED, WARMING_UP } from "./question.ts";
 
 /** `otherwise` takes no time, so an `onAnswer` that always asks again would never end. */
 const DEPTH_MAX = 100;
@@ -38,14 +39,14 @@ export interface AdvisedLife {
   readonly tell: (answer: Answer, orders: Orders) => void;
 }
 
-/** The advisers of one life of a strategy. Each question gets exactly one answer, and that is within its bounds. */
+/** The advisers and services of one life of a strategy. Each question gets exactly one answer, and an adviser's is within its bounds. */
 export class StrategyAdvisers implements AdvisersLayer {
   readonly record: AdviceRecord;
   readonly questions = new OpenQuestions();
   /** A strategy in another process replaces it, so that an answer waits its turn as other events do. */
   arrive = (event: () => void): void => event();
   readonly #advisers: LoadedAdvisers["byName"];
-  readonly #services: readonly string[];
+  readonly #services: LoadedAdvisers["services"];
   readonly #models: ReadonlyMap<LoadedAdviser, ModelSettings | undefined>;
   readonly #port: AdvicePort;
   readonly #life: AdvisedLife;
@@ -57,14 +58,15 @@ export class StrategyAdvisers implements AdvisersLayer {
   /** On a desk: the latest close that has arrived. */
   #latestMs = -Infinity;
   /** The advisers whose last question has failed. */
-  readonly #failing = new Set<LoadedAdviser>();
+  readonly #failing = new Set<Answerer>();
 
   /** @throws {UserError} if the cost of a model cannot be booked */
-  constructor({ byName: advisers, services }: LoadedAdvisers, life: AdvisedLife) {
+  constructor(loaded: LoadedAdvisers, life: AdvisedLife) {
+    const { byName: advisers, services } = loaded;
     const { port: ofHost } = life.agent.host;
     assert(ofHost.openAdvice !== undefined, "each host of strategies serves advisers");
     const port = ofHost.openAdvice();
-    checkPayable(advisers.values(), port.settings, port.currency);
+    checkPayable(loaded, port.settings, port.currency);
     this.#advisers = advisers;
     this.#models = new Map(Array.from(advisers.values(), (each) => [each, each.modelUnder(port.settings.model)]));
     for (const [adviser, model] of this.#models) if (model !== undefined) port.expect?.(model, timeoutOf(adviser));
@@ -81,42 +83,57 @@ export class StrategyAdvisers implements AdvisersLayer {
   }
 
   has(name: string): boolean {
-    return this.#advisers.has(name);
+    return this.#named(name) !== undefined;
+  }
+
+  #named(name: string): Answerer | undefined {
+    return this.#advisers.get(name) ?? this.#services.get(name);
   }
 
   checkService(name: string): void {
-    if (this.#services.includes(name)) return;
-    const known = [...this.#advisers.keys(), ...this.#services];
-    throw new TypeError(`ask: there is no adviser ${name}${didYouMean(name, known) || `; it has ${known.join(", ")}`}`);
+    const services = [...this.#services.values()];
+    // In a scenario, agents in TypeScript share the services of all their files.
+    if (this.#advisers.size === 0 && services.every((service) => service.address === service.name)) return;
+    const known = [...this.#advisers.keys(), ...this.#services.keys()];
+    const kind = this.#advisers.size === 0 ? "service" : "adviser";
+    throw new TypeError(`ask: there is no ${kind} ${name}${didYouMean(name, known) || `; it has ${known.join(", ")}`}`);
   }
 
   ask(name: string, facts: unknown, { latencyNs, tag }: AskOptions = {}): number {
-    const adviser = this.#advisers.get(name);
-    assert(adviser !== undefined, "other names are those of services");
-    if (!this.#life.hasOnAnswer) throw new TypeError(`ask: the answer of ${name} needs a handler onAnswer`);
+    const adviser = this.#named(name);
+    assert(adviser !== undefined, "other names are not the strategy's own");
+    if (!this.#life.hasOnAnswer && !isService(adviser))
+      throw new TypeError(`ask: the answer of ${name} needs a handler onAnswer`);
     const depth = this.#answering === undefined ? 0 : this.#answering.question.depth + 1;
     if (depth >= DEPTH_MAX)
       throw new RangeError(`ask: ${DEPTH_MAX} answers in a row have each led to a new question: wait for the next bar`);
     const number = this.questions.nextNumber();
     const isOff = this.#life.agent.layer?.isWarmingUp === true;
-    const terms = isOff ? undefined : this.#termsOf(adviser, number, factsText(facts), latencyNs);
+    const terms = isOff ? undefined : this.#termsOf(adviser, number, facts, latencyNs);
     const question = { number, adviser, tag, depth, terms, outcome: isOff ? OF_WARM_UP : undefined };
     this.questions.add(question);
     this.#unsent.push(question);
     return number;
   }
 
-  #termsOf(adviser: LoadedAdviser, number: number, facts: string, latencyNs: Nanos | undefined): Terms {
+  #termsOf(adviser: Answerer, number: number, facts: unknown, latencyNs: Nanos | undefined): Terms {
     const earlier = this.#answering?.question.terms;
     const handler = this.#life.handler();
+    const decision = `${this.#life.agent.name}.${adviser.name}.${this.record.nowMs}.${number - FIRST_NUMBER}`;
+    const cause = earlier?.decision ?? handler.name;
+    // A service may take longer than a bar.
+    if (isService(adviser)) {
+      const deadlineNs = this.#port.nowNs() + adviser.timeoutNs;
+      return { decision, cause, model: undefined, ...serviceRequestOf(facts), latencyNs, deadlineNs, round: undefined };
+    }
     const model = this.#models.get(adviser);
     const round = handler.closeMs === undefined ? earlier?.round : this.#roundAfter(handler.closeMs);
     const timeoutNs = Math.min(timeoutOf(adviser), this.#barNs);
     return {
-      decision: `${this.#life.agent.name}.${adviser.name}.${this.record.nowMs}.${number - FIRST_NUMBER}`,
-      cause: earlier?.decision ?? handler.name,
+      decision,
+      cause,
       model,
-      facts,
+      facts: factsText(facts),
       latencyNs: latencyNs ?? model?.latency,
       deadlineNs: Math.min(this.#port.nowNs() + timeoutNs, round?.endNs ?? Infinity),
       round,
@@ -159,6 +176,11 @@ export class StrategyAdvisers implements AdvisersLayer {
       question.outcome = outcome;
       port.after(0, () => this.arrive(() => this.#deliver(question)));
     };
+    if (isService(adviser)) {
+      const isPaid = (adviser.costMicroUsd ?? 0) > 0;
+      if (isPaid && this.#isHalted()) return done({ failure: HALTED });
+      return callService({ service: adviser, terms, port, record: this.record, done });
+    }
     if (port.given !== undefined) return done(port.given(adviser.name));
     if (model === undefined) return done({ failure: NO_MODEL });
     if (this.#isHalted()) return done({ failure: HALTED });
@@ -193,7 +215,7 @@ export class StrategyAdvisers implements AdvisersLayer {
 
   restore(saved: SavedQuestions): void {
     this.questions.restore(saved, ({ number, adviser: name, tag }) => {
-      const adviser = this.#advisers.get(name);
+      const adviser = this.#named(name);
       return adviser && { number, adviser, tag, depth: 0, terms: undefined, outcome: undefined };
     });
   }
@@ -214,9 +236,10 @@ export class StrategyAdvisers implements AdvisersLayer {
     const { number, adviser, tag, terms, outcome } = question;
     assert(outcome !== undefined, "a question is settled before its answer is delivered");
     const failure = "failure" in outcome ? outcome.failure : undefined;
-    const answer = "answer" in outcome ? outcome.answer : adviser.otherwise;
+    const given = "returned" in outcome ? outcome.returned : "answer" in outcome && outcome.answer;
+    const answer = failure === undefined ? given : adviser.otherwise;
     if (terms !== undefined) {
-      this.record.onAnswered({ decision: terms.decision, adviser: adviser.name }, answer, failure);
+      this.record.onAnswered({ decision: terms.decision, adviser: adviser.name }, shownValues(answer), failure);
       this.#report(adviser, failure);
     }
     let lastOrderId = 0;
@@ -224,8 +247,9 @@ export class StrategyAdvisers implements AdvisersLayer {
       lastOrderId = Math.max(lastOrderId, id);
     this.#answering = { question, lastOrderId };
     const details = { ...(failure && { error: failure.message }), ...(tag !== undefined && { tag }) };
+    const asked = isService(adviser) ? { service: adviser.name } : { adviser: adviser.name };
     this.#life.tell(
-      { question: number, adviser: adviser.name, answer: { ...answer }, ...details },
+      { question: number, ...asked, answer: structuredClone(answer), ...details },
       this.#ordersFor(question),
     );
   }
@@ -236,7 +260,7 @@ export class StrategyAdvisers implements AdvisersLayer {
     return this.#isOnDesk && this.#port.nowNs() > terms.deadlineNs + this.#barNs ? "off" : "on";
   }
 
-  #report(adviser: LoadedAdviser, failure: Failure | undefined): void {
+  #report(adviser: Answerer, failure: Failure | undefined): void {
     if (failure !== undefined && !isOfModel(failure)) return;
     if (failure === undefined) this.#failing.delete(adviser);
     else this.#failing.add(adviser);
@@ -244,7 +268,7 @@ export class StrategyAdvisers implements AdvisersLayer {
       rung: this.#failing.size > 0 ? "abstain" : "normal",
       ...budgetShareOf(this.#port.payer),
       ...(failure && {
-        failure: `the adviser ${adviser.name} got no usable answer, so your strategy got its fallback (otherwise): ${failure.message}`,
+        failure: `the ${isService(adviser) ? "service" : "adviser"} ${adviser.name} got no usable answer, so your strategy got its fallback (otherwise): ${failure.message}`,
       }),
     });
   }

@@ -120,7 +120,8 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
         const advisers = agent instanceof HostedAgent ? agent.strategy?.advisers : undefined;
         if (advisers?.has(service) === true) return advisers.ask(service, request, options);
         advisers?.checkService(service);
-        if (options?.tag !== undefined) throw new TypeError(`ask: a tag is for advisers, and ${service} is none`);
+        if (options?.tag !== undefined)
+          throw new TypeError(`ask: a tag is for a strategy's own advisers and services, and ${service} is none`);
         const question = agent.ask(service, request, options);
         gate.onQuestion();
         return question;

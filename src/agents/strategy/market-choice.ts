@@ -30,13 +30,16 @@ export interface MarketChoice {
 export function chooseMarkets(written: BarSettings | undefined, given: AgentSetup, reach: MarketReach): MarketChoice {
   const { venues = [given.market.venue] } = reach;
   const { readable = atVenues(given.markets, venues) } = reach;
-  if (written === undefined && reach.venues === undefined)
-    return { settings: undefined, whole: given, ofCopy: given, watched: [], readable };
+  const isUndeclared = written === undefined || written?.advisers?.isOptional === true;
+  if (isUndeclared && reach.venues === undefined)
+    return { settings: written, whole: given, ofCopy: given, watched: [], readable };
   if (written?.books !== undefined) check("books", BOOK_SETTINGS, written.books);
   if (written !== undefined) check("bars", BAR_SETTINGS, written);
   const settings = written && speltAsListed(written, readable);
   const whole =
-    settings === undefined ? { ...given, markets: atVenues(given.markets, venues) } : setupFor(settings, given, venues);
+    settings === undefined || isUndeclared
+      ? { ...given, markets: atVenues(given.markets, venues) }
+      : setupFor(settings, given, venues);
   const isForEachSymbol = venues.length > 1 && settings?.symbols === undefined;
   const markets = isForEachSymbol ? sameAtEachVenue(whole.market, whole.markets) : whole.markets;
   const ofCopy = markets.length === whole.markets.length ? whole : { ...whole, markets };

@@ -1,6 +1,6 @@
 import { appendFileSync, copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
 import type { AdviceSettings } from "../../agents/advice/adviser.ts";
 import { checkPriced, isPriced } from "../../agents/advice/check-payable.ts";
@@ -9,7 +9,7 @@ import type { ModelSettings } from "../../agents/ai/settings.ts";
 import type { DecisionEvent } from "../../agents/decision-event.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
-import { DECISIONS_FILE } from "../../runs/decisions/decision-file.ts";
+import { DECISIONS_FILE, stepLine } from "../../runs/decisions/decision-file.ts";
 import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
@@ -20,10 +20,11 @@ import {
   UNPRICED_TOKENS_MAX,
   USD_MAX,
 } from "../model-calls/capped-model.ts";
+import { KeptServices } from "../model-calls/kept-services.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { Interruption } from "../engine/interruption.ts";
 import type { BacktestSettings } from "../settings.ts";
-import { type AdviceRequest, advisersOf, type NamedAdviser } from "./advised.ts";
+import { type AdviceRequest, advisersOf, type NamedAdviser, type NamedService, servicesOf } from "./advised.ts";
 import { compareWithFixed } from "./against.ts";
 import { type FixedAnswers, fixedAnswersOf } from "./fixed-answers.ts";
 
@@ -36,20 +37,21 @@ export interface AdviceJob extends Partial<Pick<CappedModelOptions, "log" | "sig
   readonly settings: BacktestSettings;
   readonly request: AdviceRequest & {
     readonly against?: readonly string[] | undefined;
-    /** Whether cached answers that could not be used are bought again. */
-    readonly renewsUnusable?: boolean | undefined;
+    /** Whether the services are asked again, although earlier commands have left answers. */
+    readonly asksAnew?: boolean | undefined;
   };
   /** Where the cache is. Without it, answers last only for the call. */
   readonly runs: string | undefined;
 }
 
-/** The one cache, cap and record that serve the advisers of a whole command. */
+/** The one cache, cap and record that serve the advisers and services of a whole command. */
 export class AdviceSession implements AsyncDisposable {
   /** Those of the job, with the model and the way to it. */
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   readonly #job: AdviceJob;
   readonly #model: CappedModel;
+  readonly #services: KeptServices | undefined;
   readonly #cacheFile: string;
   readonly #rivals: readonly FixedAnswers[];
   /** The record of a long run would not fit into memory. */
@@ -70,16 +72,31 @@ export class AdviceSession implements AsyncDisposable {
     this.#job = job;
     this.#scratch = mkdtempSync(join(tmpdir(), "tradeswarm-advice-"));
     this.#cacheFile = join(job.runs ?? this.#scratch, CACHE_FILE);
-    const isUnwanted = request.renewsUnusable === true ? unusableFor(advisersOf(inputs.agent)) : undefined;
-    this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying, isUnwanted });
-    this.inputs = models.length === 0 ? inputs : { ...inputs, askModel: this.#model.advise };
+    const isUnusable = unusableFor(advisersOf(inputs.agent));
+    this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying, isUnusable });
+    const { file } = job;
+    const services = servicesOf(inputs.agent);
+    if (file !== undefined && services.length > 0)
+      this.#services = new KeptServices({
+        file: resolve(file),
+        inputs,
+        model: this.#model,
+        asksAnew: request.asksAnew === true,
+        log,
+      });
+    this.inputs = {
+      ...inputs,
+      ...(models.length > 0 && { askModel: this.#model.advise }),
+      askService: this.#services?.ask,
+    };
     this.settings = { ...job.settings, advice };
     if (models.length > 0) log(capText(models, usdMax, tokensMax));
+    for (const line of serviceTerms(services, usdMax, request)) log(line);
   }
 
   /** Takes the steps of the run that is reported. */
   readonly onDecision = (event: DecisionEvent): void => {
-    if (this.#lines.push(`${JSON.stringify(event)}\n`) >= LINES_PER_WRITE) this.#flush();
+    if (this.#lines.push(`${stepLine(event)}\n`) >= LINES_PER_WRITE) this.#flush();
     if (event.kind !== "ended" || this.#rivals.length === 0) return;
     const key = `${event.agent} ${event.adviser}`;
     const answers = this.#answers.get(key) ?? [];
@@ -117,9 +134,11 @@ export class AdviceSession implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const model = this.#model;
     await model.close();
+    await this.#services?.[Symbol.asyncDispose]();
     rmSync(this.#scratch, { recursive: true, force: true });
-    if (model.paid.requests + model.cached.requests > 0)
-      this.#job.log?.(`${model.spending}; answers are kept in ${this.#cacheFile}`);
+    const ofModels = model.paid.requests + model.cached.requests > 0 ? model.spending : undefined;
+    const spending = [ofModels, this.#services?.spending].filter((each) => each !== undefined);
+    if (spending.length > 0) this.#job.log?.(`${spending.join("; ")}; answers are kept in ${this.#cacheFile}`);
   }
 }
 
@@ -138,10 +157,21 @@ export function usualTokensMax(models: readonly ModelSettings[]): number {
   return models.every((model) => isPriced(model)) ? Infinity : UNPRICED_TOKENS_MAX;
 }
 
-function unusableFor(advisers: readonly NamedAdviser[]): CappedModelOptions["isUnwanted"] {
-  return ({ system }, answer) =>
-    "failure" in answer ||
-    advisers.some(({ adviser }) => adviser.system === system && "problem" in adviser.read(answer.reply.text));
+function unusableFor(advisers: readonly NamedAdviser[]): CappedModelOptions["isUnusable"] {
+  return ({ system }, { text }) =>
+    advisers.some(({ adviser }) => adviser.system === system && "problem" in adviser.read(text));
+}
+
+/** What the cap does and does not cover. */
+function serviceTerms(services: readonly NamedService[], usdMax: number, { maxCost }: AdviceRequest): string[] {
+  return services.flatMap(({ service: { name, costMicroUsd } }) => {
+    if (costMicroUsd === undefined)
+      return maxCost === undefined
+        ? []
+        : `warning: --max-cost does not count the service ${name}, which states no cost`;
+    if (costMicroUsd === 0) return [];
+    return `Each question to ${name} counts as ${costMicroUsd / 1e6} USD, up to a cap of ${moneyText(usdMax)} USD (--max-cost)`;
+  });
 }
 
 function capText(models: readonly ModelSettings[], usdMax: number, tokensMax: number): string {

@@ -1,5 +1,6 @@
 // Which strategies have advisers, and what a command says about them. It is light, because every backtest loads it.
 import type { LoadedAdviser } from "../../agents/advice/adviser.ts";
+import type { LoadedService } from "../../agents/advice/own-service.ts";
 import type { Outcome } from "../../agents/advice/question.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
@@ -18,6 +19,28 @@ export function advisersOf(agent: AgentFactory<never>): NamedAdviser[] {
     Array.from(advisersIn(barSettingsOf(create))?.byName.values() ?? [], (adviser) => ({ member, adviser }));
   const modules = swarmOf(agent)?.modules;
   return modules === undefined ? named(agent) : [...modules].flatMap(([member, { create }]) => named(create, member));
+}
+
+export interface NamedService {
+  /** Undefined outside a swarm. */
+  readonly member: string | undefined;
+  readonly service: LoadedService;
+}
+
+export function servicesOf(agent: AgentFactory<never>): NamedService[] {
+  const named = (create: AgentFactory<never>, member?: string): NamedService[] =>
+    Array.from(advisersIn(barSettingsOf(create))?.services.values() ?? [], (service) => ({ member, service }));
+  const modules = swarmOf(agent)?.modules;
+  return modules === undefined ? named(agent) : [...modules].flatMap(([member, { create }]) => named(create, member));
+}
+
+/** Those that have stated a cost, which a budget and a cap can bound. */
+export function pricedServicesOf(agent: AgentFactory<never>): NamedService[] {
+  return servicesOf(agent).filter(({ service }) => service.costMicroUsd !== undefined);
+}
+
+export function hasAnswerers(agent: AgentFactory<never>): boolean {
+  return advisersOf(agent).length + servicesOf(agent).length > 0;
 }
 
 interface Asker {
@@ -56,6 +79,19 @@ const FLAGS = {
 export function refuseAdviceOptions(name: string, request: Partial<Record<keyof typeof FLAGS, unknown>>): void {
   const given = (Object.keys(FLAGS) as (keyof typeof FLAGS)[]).find((option) => request[option] !== undefined);
   if (given === undefined) return;
+  if (given === "maxCost" || given === "modelBudget")
+    throw new UserError(
+      `${FLAGS[given]} needs ${given === "maxCost" ? "a scenario with an AI trader, or " : ""}a strategy with advisers, and ${name} has none. A service counts once it states its cost (costUsd, or cost_usd in Python)`,
+    );
   const orTrader = given.startsWith("model") ? "" : "a scenario with an AI trader, or ";
   throw new UserError(`${FLAGS[given]} needs ${orTrader}a strategy with advisers, and ${name} has none`);
+}
+
+/** The same for a strategy that has only services. Of the options, only those for money can hold. @throws {UserError} */
+export function refuseModelOptions(
+  name: string,
+  request: Parameters<typeof refuseAdviceOptions>[1],
+  hasPriced: boolean,
+): void {
+  refuseAdviceOptions(name, hasPriced ? { ...request, maxCost: undefined, modelBudget: undefined } : request);
 }

@@ -3,18 +3,21 @@ import { hash } from "node:crypto";
 import type { AdvicePort } from "../../agents/advice/advice-port.ts";
 import { USUAL_ADVICE } from "../../agents/advice/adviser.ts";
 import { identityOf, ModelLine, type Payer } from "../../agents/advice/model-line.ts";
+import { requestAt } from "../../agents/advice/own-service.ts";
 import { correctionOf, type ModelBudget } from "../../agents/ai/model-budget.ts";
 import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
+import { unixMsOf } from "../../agents/strategy/strategy-port.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { firstFrom } from "../../core/first-from.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import type { Sleeve } from "../engine/sleeve.ts";
 import type { Stage } from "../engine/stage.ts";
+import { keyOf } from "../model-calls/answers.ts";
 
-/** Serves the advisers of a backtest's strategy, and takes their cost from its account. */
+/** Serves the advisers and services of a backtest's strategy, and takes their cost from its account. */
 export class BarAdvice {
   readonly #stage: Stage;
   readonly #sleeves: readonly Sleeve[];
@@ -61,6 +64,21 @@ export class BarAdvice {
       record: (event) => {
         options.onDecision?.(event);
         options.choices?.onAdvice(event, () => host.heldLots());
+      },
+      askService: (service, { request, latencyNs }, done) => {
+        const { address } = service;
+        // A shared address holds the file's path, which a stored backtest must not depend on.
+        const key = address === service.name ? undefined : keyOf({ service: service.name, request });
+        const own = { name: service.name, marketMs: unixMsOf(host.agent.host) };
+        const question = {
+          service: address,
+          request: requestAt(service, request),
+          key,
+          own,
+          askedNs: nowNs(),
+          latencyNs,
+        };
+        mail.post(question, host.noteTurn(done));
       },
     };
   }

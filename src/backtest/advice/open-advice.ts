@@ -1,9 +1,9 @@
 import type { AdviceJob, AdviceSession } from "./advice-session.ts";
-import { advisersOf, refuseAdviceOptions } from "./advised.ts";
+import { advisersOf, hasAnswerers, pricedServicesOf, refuseModelOptions } from "./advised.ts";
 
-/** @returns undefined for a strategy without advisers, which then need not load the clients of models @throws {UserError} */
+/** @returns undefined for a strategy that asks nobody, which then need not load the clients of models @throws {UserError} */
 export async function openAdvice(job: AdviceJob): Promise<AdviceSession | undefined> {
-  if (advisersOf(job.inputs.agent).length > 0) return new (await import("./advice-session.ts")).AdviceSession(job);
-  refuseAdviceOptions(job.inputs.name, job.request);
-  return undefined;
+  const { agent, name } = job.inputs;
+  if (advisersOf(agent).length === 0) refuseModelOptions(name, job.request, pricedServicesOf(agent).length > 0);
+  return hasAnswerers(agent) ? new (await import("./advice-session.ts")).AdviceSession(job) : undefined;
 }

@@ -1,18 +1,13 @@
 import { adviserCaveats, advisersTable, adviserSummaries } from "../../runs/performance/findings/advisers.ts";
 import { DecisionLog } from "../../trading/decision-log.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
+import { advisersOf } from "./advised.ts";
 import type { Asking } from "../host/bar-mail.ts";
 
 const NEVER_ASKED = {
   check: "advisers",
   severity: "warning",
   sentence: "No adviser was asked after the warm-up, so these results say nothing about a model.",
-} as const;
-
-const CACHED_FAILURES = {
-  check: "advisers",
-  severity: "note",
-  sentence: "Answers that could not be used are cached too: backtest --no-cache asks just those questions again.",
 } as const;
 
 /** Plays a backtest, and adds to its record what the advisers have answered and cost. */
@@ -26,10 +21,9 @@ export function* withAdviceTotals(
   const memberOf = (agent: string): string | undefined =>
     record.members?.find(({ agents }) => agents.includes(agent))?.name;
   const advisers = adviserSummaries(log.totals, memberOf);
+  if (advisers.length === 0 && advisersOf(options.agent).length === 0) return record;
   if (advisers.length === 0) return { ...record, advisers, findings: [NEVER_ASKED, ...(record.findings ?? [])] };
   const { stamps, findings } = adviserCaveats(advisers);
-  if (advisers.some(({ otherwise }) => "brokenAnswer" in otherwise || "refused" in otherwise))
-    findings.push(CACHED_FAILURES);
   return {
     ...record,
     advisers,

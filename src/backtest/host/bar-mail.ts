@@ -1,5 +1,6 @@
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Answer, Note } from "../../agents/port.ts";
+import { unixMsOf } from "../../agents/strategy/strategy-port.ts";
 import type { Nanos } from "../../core/units.ts";
 import { structuredProblem } from "../../model/structured.ts";
 import type { BarQuestion, RecordedAnswer } from "../model-calls/answers.ts";
@@ -44,23 +45,20 @@ export class BarMail {
 
   ask(
     agent: HostedAgent,
-    service: string,
-    request: unknown,
-    latencyNs: Nanos | undefined,
-    onFailure?: () => void,
+    { service, request, latencyNs }: Pick<BarQuestion, "service" | "request" | "latencyNs">,
+    onAnswer: (answer: Answer) => void,
   ): number {
     const askedNs = Math.max(agent.nowNs, this.#answeredNs);
     const question = {
       service,
       request: this.isTrusted ? request : copyOf("ask", request),
-      ...(this.isTrusted && { key: String(this.#asked + 1) }),
+      ...(this.isTrusted
+        ? { key: String(this.#asked + 1) }
+        : { own: { name: service, marketMs: unixMsOf(agent.host) } }),
       askedNs,
       latencyNs,
     };
-    return this.post(question, (answer) => {
-      if (answer.error !== undefined) onFailure?.();
-      agent.handlers.onAnswer?.(agent, answer);
-    });
+    return this.post(question, onAnswer);
   }
 
   /** @returns the question's number */

@@ -14,6 +14,32 @@ export interface BarQuestion extends Omit<Question, "actor"> {
   readonly key?: string | undefined;
   /** Set for an adviser's request to its model. */
   readonly isAdvice?: true;
+  /** Set for a question to a service of the user's. */
+  readonly own?: { readonly name: string; readonly marketMs: number };
+}
+
+export interface ServiceQuestion extends Pick<Question, "service" | "request"> {
+  readonly own: NonNullable<BarQuestion["own"]>;
+  /** How often the run has asked the same at the same time of the market before. */
+  readonly count: number;
+  readonly repeat: number | undefined;
+}
+
+export interface ServiceAnswer {
+  readonly content: RecordedAnswer["content"];
+  /** By the wall clock. */
+  readonly tookNs: Nanos;
+}
+
+/** Answers the questions to a command's services, from its one cache and under its one cap. */
+export type AskService = (question: ServiceQuestion) => Promise<ServiceAnswer>;
+
+/** Who answers for all runs of a command. */
+export interface Askers {
+  /** Set if an adviser has a model. */
+  readonly askModel?: AskModel | undefined;
+  /** Left out where each run calls its own services. */
+  readonly askService?: AskService | undefined;
 }
 
 /** Answers the requests of a command's advisers, from its one cache and under its one cap. */
@@ -47,11 +73,31 @@ export async function askAdviser(
   return { key, askedNs, latencyNs, content: { answer }, isAdvice: true };
 }
 
-export async function askService(outside: Outside, question: BarQuestion): Promise<RecordedAnswer> {
+export async function callService(
+  outside: Outside,
+  asked: Pick<Question, "service" | "request">,
+): Promise<ServiceAnswer> {
   const startMs = performance.now();
-  const { question: _, ...content } = await outside.ask(question);
-  const { askedNs, latencyNs = Math.ceil((performance.now() - startMs) * 1e6) } = question;
-  return { key: keyOf(question), askedNs, latencyNs, content: JSON.parse(JSON.stringify(content)) as typeof content };
+  const { question: _, ...content } = await outside.ask({ ...asked, number: 0 });
+  const tookNs = Math.ceil((performance.now() - startMs) * 1e6);
+  return { content: JSON.parse(JSON.stringify(content)) as typeof content, tookNs };
+}
+
+/** Puts one run's questions to its services. @param askService if it is given, it calls them in place of `outside` */
+export function serviceAsker(
+  outside: Outside,
+  { askService, repeat }: Pick<Askers, "askService"> & { readonly repeat?: number | undefined },
+): (question: BarQuestion) => Promise<RecordedAnswer> {
+  const counts = new Map<string, number>();
+  return async (question) => {
+    const { service, request, own, askedNs, key = keyOf(question) } = question;
+    const count = counts.get(`${key} ${own?.marketMs}`) ?? 0;
+    counts.set(`${key} ${own?.marketMs}`, count + 1);
+    const { content, tookNs } = await (askService === undefined || own === undefined
+      ? callService(outside, question)
+      : askService({ service, request, own, count, repeat }));
+    return { key, askedNs, latencyNs: question.latencyNs ?? tookNs, content };
+  };
 }
 
 /** Answers one run's questions from the record. The function throws a `UserError` at a new one. */
@@ -60,9 +106,9 @@ export function answerer(recorded: readonly RecordedAnswer[]): (question: BarQue
   return (question) => recall(question) ?? refuseNew(question);
 }
 
-export function refuseNew({ service, isAdvice }: BarQuestion): never {
+export function refuseNew({ service, own, isAdvice }: BarQuestion): never {
   if (isAdvice === true) throw new NewQuestion("an adviser has a new question, and this run asks no model");
-  throw new UserError(`the agent has a new question for ${service}, and a rerun calls no service`);
+  throw new UserError(`the agent has a new question for ${own?.name ?? service}, and a rerun calls no service`);
 }
 
 /** Finds one run's questions in the record. A question at another time gets the last answer before it. */
@@ -91,10 +137,11 @@ export function ofServices(answers: readonly RecordedAnswer[]): RecordedAnswer[]
   return answers.filter(({ isAdvice }) => isAdvice !== true);
 }
 
-export function serviceFindings(all: readonly RecordedAnswer[]): Finding[] {
+/** @param isCounted whether the record has counted the failures, as that of a strategy does */
+export function serviceFindings(all: readonly RecordedAnswer[], { isCounted = false } = {}): Finding[] {
   const answers = ofServices(all);
   if (answers.length === 0) return [];
-  const errors = answers.flatMap(({ content }) => content.error ?? []);
+  const errors = isCounted ? [] : answers.flatMap(({ content }) => content.error ?? []);
   const failed = errors.length === 0 ? "" : ` ${errors.length} failed, the first with: ${errors[0].slice(0, 200)}.`;
   const sentence = `The agent asked services ${plural(answers.length, "question")}: make sure that they do not know the future, which no check can see.${failed}`;
   return [{ check: "services", severity: "warning", sentence }];

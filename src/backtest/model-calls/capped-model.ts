@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { FAILURES, NO_USAGE } from "../../agents/ai/model-protocol.ts";
-import type { ModelAnswer, ModelRequest, TokenUsage } from "../../agents/ai/model-protocol.ts";
+import type { ModelAnswer, ModelReply, ModelRequest, TokenUsage } from "../../agents/ai/model-protocol.ts";
 import { knownCostMicroUsd, tokensOf, worstUsage } from "../../agents/ai/prices.ts";
+import { isUnusableReply } from "../../agents/ai/unusable-reply.ts";
 import type { ModelSettings } from "../../agents/ai/settings.ts";
 import { ExitCode } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
@@ -37,6 +38,8 @@ export interface CappedModelOptions {
   readonly log: (text: string) => void;
   /** Whether an answer of an earlier command is to be bought again. */
   readonly isUnwanted?: ((request: ModelRequest, answer: ModelAnswer) => boolean) | undefined;
+  /** Whether a reply is a failure by what only its asker knows, such as an adviser's bounds. */
+  readonly isUnusable?: ((request: ModelRequest, reply: ModelReply) => boolean) | undefined;
   /** Called as a request leaves. What it returns is called once the answer is on disk. */
   readonly onBuying?: (() => () => void) | undefined;
 }
@@ -55,14 +58,18 @@ export class CappedModel {
   readonly #waiting: (() => void)[] = [];
   /** Advisers' questions that are being bought. */
   readonly #buying = new Map<string, Promise<ModelAnswer>>();
-  /** Those that have failed. If the cache does not keep a failure, such as a timeout, the next command asks again. */
-  readonly #failed = new Map<string, ModelAnswer>();
+  /** The keys of the traders' failures that this command has met. */
+  readonly #failuresOnPath = new Set<string>();
+  #hasUsableAnswer = false;
+  /** The stated costs of services, cached or not. */
+  #serviceMicroUsd = 0;
   /** The advisers that have had a reply, by model and prompt. */
   readonly #working = new Set<string>();
   readonly #warnings = new Set<string>();
   /** Once it is set, nothing more is bought. */
   #stop: ModelStop | undefined;
-  #cache: Promise<AnswerCache> | undefined;
+  #opening: Promise<AnswerCache> | undefined;
+  #opened: AnswerCache | undefined;
   #isPriceUnknown = false;
 
   constructor(options: CappedModelOptions) {
@@ -78,25 +85,44 @@ export class CappedModel {
   /** For an AI trader. @throws {ModelStop} at the cap, at an interrupt, or if the provider keeps failing */
   async answer(request: ModelRequest, repeat?: number): Promise<ModelAnswer> {
     if (request.model.provider === "standIn") return modelService(request, NEVER);
-    return (await this.known(request, repeat)) ?? this.#buyAndKeep(request, "trader", repeat);
+    const answer = (await this.known(request, repeat)) ?? (await this.#buyAndKeep(request, "trader", repeat));
+    if (this.#isFailed(request, answer)) this.#failuresOnPath.add(requestKeyOf(request, repeat));
+    else this.#hasUsableAnswer = true;
+    return answer;
   }
 
   /** For advisers, of which many may ask at a time. They need no tools. @throws {ModelStop} */
   readonly advise = async (request: ModelRequest, repeat?: number): Promise<ModelAnswer> => {
     const key = requestKeyOf(request, repeat);
-    const earlier = this.#failed.get(key) ?? this.#buying.get(key);
+    const earlier = this.#buying.get(key);
     if (earlier !== undefined) return earlier;
     const coming = this.known(request, repeat).then((known) => known ?? this.#buyAndKeep(request, "adviser", repeat));
     this.#buying.set(key, coming);
     try {
       const answer = await coming;
-      if ("failure" in answer) this.#failed.set(key, answer);
-      else this.#working.add(request.model.name + request.system);
+      if ("reply" in answer) this.#working.add(request.model.name + request.system);
       return answer;
     } finally {
       this.#buying.delete(key);
     }
   };
+
+  /** Calls a service of the user's, whose question costs that much, if the cap allows. @throws {ModelStop} */
+  async payService<Answer>(microUsd: number, call: () => Promise<Answer>): Promise<Answer> {
+    using _ = await this.#reserve({ tokens: 0, microUsd });
+    this.#checkUninterrupted();
+    const onKept = this.#options.onBuying?.();
+    try {
+      return await call();
+    } finally {
+      this.#serviceMicroUsd += microUsd;
+      onKept?.();
+    }
+  }
+
+  countCachedService(microUsd: number): void {
+    this.#serviceMicroUsd += microUsd;
+  }
 
   /** Buys nothing more, and waits until the answers that are under way are on disk. */
   async close(): Promise<void> {
@@ -106,7 +132,12 @@ export class CappedModel {
 
   /** The cached answer, which counts towards the cap from now on. */
   async known(request: ModelRequest, repeat?: number): Promise<ModelAnswer | undefined> {
-    const known = (await this.#open()).get(request, repeat);
+    const cache = await this.cache();
+    const key = requestKeyOf(request, repeat);
+    const stored = cache.find(key) as ModelAnswer | undefined;
+    // The caches of earlier releases hold failures too.
+    const isSound = stored !== undefined && (this.#counted.has(stored) || !this.#isFailed(request, stored));
+    const known = isSound ? stored : (cache.findFailure(key) as ModelAnswer | undefined);
     if (known === undefined || this.#counted.has(known)) return known;
     if (this.#options.isUnwanted?.(request, known) === true) return undefined;
     this.#count(this.cached, request.model, known.usage ?? worstUsage(request));
@@ -114,8 +145,14 @@ export class CappedModel {
     return known;
   }
 
-  #open(): Promise<AnswerCache> {
-    return (this.#cache ??= AnswerCache.open(this.#options.cacheFile));
+  async cache(): Promise<AnswerCache> {
+    this.#opened = await (this.#opening ??= AnswerCache.open(this.#options.cacheFile));
+    return this.#opened;
+  }
+
+  #isFailed(request: ModelRequest, answer: ModelAnswer): boolean {
+    if ("failure" in answer || isUnusableReply(request, answer)) return true;
+    return this.#options.isUnusable?.(request, answer.reply) === true;
   }
 
   /** Probes a model once. @throws {UserError} */
@@ -126,10 +163,13 @@ export class CappedModel {
   }
 
   async #buyAndKeep(request: ModelRequest, asker: Asker, repeat: number | undefined): Promise<ModelAnswer> {
-    const cache = await this.#open();
+    const cache = await this.cache();
     const onKept = this.#options.onBuying?.();
     try {
-      const answer = cache.keep(request, await this.#buy(request, asker), repeat);
+      const answer = await this.#buy(request, asker);
+      const key = requestKeyOf(request, repeat);
+      if (this.#isFailed(request, answer)) cache.noteFailure(key, answer);
+      else if (request.model.provider !== "standIn") cache.keep(key, answer);
       this.#counted.add(answer);
       return answer;
     } finally {
@@ -147,7 +187,7 @@ export class CappedModel {
       using _ = await this.#reserve(billFor(model, worst));
       if (asker === "trader") await this.#probe(request);
       else await loadClient(model);
-      if (signal.aborted) throw this.#stopWith("interrupted; the same command goes on from here", ExitCode.interrupted);
+      this.#checkUninterrupted();
       const startMs = performance.now();
       const answer = { ...(await modelService(request, NEVER)), tookMs: Math.ceil(performance.now() - startMs) };
       this.#count(this.paid, model, answer.usage ?? worst);
@@ -206,12 +246,20 @@ export class CappedModel {
     const taken = (unit: "microUsd" | "tokens"): number => this.paid[unit] + this.cached[unit] + this.#reserved[unit];
     const text = (cap: string, flag: string): string =>
       `the cap of ${cap} is reached, as the next request could pass it; the same command with a higher ${flag} goes on from here`;
-    if (taken("microUsd") + microUsd > usdMax * 1e6) return text(`${moneyText(usdMax)} USD`, "--max-cost");
+    if (taken("microUsd") + this.#serviceMicroUsd + microUsd > usdMax * 1e6)
+      return text(`${moneyText(usdMax)} USD`, "--max-cost");
     if (taken("tokens") + tokens > tokensMax) return text(`${numberText(tokensMax, 0)} tokens`, "--max-tokens");
     return undefined;
   }
 
+  #checkUninterrupted(): void {
+    if (this.#options.signal.aborted)
+      throw this.#stopWith("interrupted; the same command goes on from here", ExitCode.interrupted);
+  }
+
   #stopWith(message: string, exitCode: ExitCode): ModelStop {
+    // A model that has never answered is broken, and its user starts over once it is mended.
+    if (this.#hasUsableAnswer) this.#opened?.leaveFailures(this.#failuresOnPath);
     return (this.#stop ??= new ModelStop(message, { exitCode }));
   }
 

@@ -91,7 +91,12 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   const checked =
     luck === undefined || repeated?.stop !== undefined
       ? real
-      : await withLuck(real, { ...options, luck }, workersFor({ file, inputs, settings }), runs);
+      : await withLuck(
+          real,
+          { ...options, luck },
+          workersFor({ file, inputs, settings, confirmCost: options.confirmCost }),
+          runs,
+        );
   const stored =
     runs === undefined || file === undefined
       ? undefined

@@ -18,13 +18,14 @@ export const LUCK_SHAPE: Record<keyof LuckRequest, z.ZodType> = {
 };
 
 interface Job extends Partial<Pick<Workers, "workers" | "signal">> {
+  readonly confirmCost?: boolean | undefined;
   readonly file: string | undefined;
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
 }
 
 /** A strategy's file runs on threads, and a function on this one. */
-export function workersFor({ file, inputs, settings, workers = Infinity, signal }: Job): Workers {
+export function workersFor({ file, inputs, settings, workers = Infinity, signal, confirmCost }: Job): Workers {
   // The process that has read a Python file's `bars` would otherwise last as long as the program.
   if (file !== undefined) closeProcesses(inputs.agent);
   const shared = { ...settings, ...inputs };
@@ -40,6 +41,8 @@ export function workersFor({ file, inputs, settings, workers = Infinity, signal 
   return {
     inputs: sweepInputsOf(file, inputs, settings),
     askModel: inputs.askModel,
+    askService: inputs.askService,
+    unconfirmed: confirmCost === true ? undefined : CONFIRM_COST,
     workers: file === undefined ? 1 : Math.min(workers, availableParallelism()),
     remote: file === undefined ? here : undefined,
   };

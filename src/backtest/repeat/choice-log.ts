@@ -86,6 +86,8 @@ export class ChoiceLog {
   /** @param positionsNow tells what the asking agent holds */
   onAdvice(event: DecisionEvent, positionsNow: () => Turn["positions"]): void {
     const { agent, adviser = "", decision } = event;
+    // The host tells of the questions to services.
+    if (!this.#decidingFields.has(adviser)) return;
     if (event.kind === "begun" && this.#isAllText) this.onAsk(agent, Date.parse(event.time), positionsNow());
     if (event.kind === "ended" && event.failure !== null && this.#isAllText) this.onFailure(agent);
     const deciding = this.#decidingFields.get(adviser);

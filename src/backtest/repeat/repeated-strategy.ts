@@ -4,13 +4,12 @@ import { resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
-import { advisersOf } from "../advice/advised.ts";
+import { advisersOf, servicesOf } from "../advice/advised.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { Interrupted, type Interruption } from "../engine/interruption.ts";
 import { withConsole } from "../host/agent-console.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import { ModelStop } from "../model-calls/model-stop.ts";
-import { ownServicesOf } from "../model-calls/paid-calls.ts";
 import { runWithServices } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { ChoiceLog } from "./choice-log.ts";
@@ -41,7 +40,7 @@ export class RepeatedStrategy {
   constructor(job: RepeatJob) {
     const { inputs } = job;
     const advisers = advisersOf(inputs.agent);
-    if (advisers.length === 0 && ownServicesOf(inputs).length === 0)
+    if (advisers.length === 0 && servicesOf(inputs.agent).length === 0)
       throw new UserError(
         `--repeat measures how a model's answers vary, and ${inputs.name} has no advisers and no services: ask a model through one of those, or try --seed for a strategy's own random numbers`,
       );

@@ -19,7 +19,7 @@ import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
 import { needsDesk, refuseMakers } from "./needs-desk.ts";
 import { dividedAdvice } from "../../agents/advice/adviser.ts";
 import { type Honoured, honouredInSwarm, withoutLifted } from "../orders/stated-desk.ts";
-import { advisersOf } from "../advice/advised.ts";
+import { advisersOf, pricedServicesOf } from "../advice/advised.ts";
 
 export interface MemberOptions {
   readonly name: string;
@@ -79,7 +79,9 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]));
   checkPeriod(swarm, options.bars.intervalMs);
 
-  const advised = new Set(advisersOf(options.agent).map(({ member }) => member));
+  const advised = new Set(
+    [...advisersOf(options.agent), ...pricedServicesOf(options.agent)].map(({ member }) => member),
+  );
   const members = swarm.members.map((member, at): MemberOptions => {
     const { name, weight } = member;
     if (weight > 0 && shares[at] === 0)

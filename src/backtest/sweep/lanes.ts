@@ -1,9 +1,11 @@
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { keepTables } from "../../runs/python/kept-tables.ts";
-import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
+import { UserError } from "../../core/errors.ts";
+import { refusalText } from "../../runs/watchdog/connections.ts";
+import type { Failure, RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { RUNS_PER_WORKER, SweepThread } from "./sweep-thread.ts";
 import { ThreadPayoff } from "./thread-payoff.ts";
-import type { AskModel } from "../model-calls/answers.ts";
+import type { Askers } from "../model-calls/answers.ts";
 
 /** A batch should take about this long. On a thread, its runs show as progress, and reach the cache, only at its end. */
 const BATCH_MS = 200;
@@ -22,7 +24,7 @@ export type Lane = Place & Pick<SweepThread, "run"> & Partial<Pick<SweepThread, 
 export type LocalLane = Pick<SweepThread, "run" | "runBatch" | "askWarmUp">;
 
 /** Who runs a command's many backtests. */
-export interface Workers {
+export interface Workers extends Askers {
   readonly inputs: SweepInputs;
   readonly workers: number;
   /** Replaces the threads, and gets `workers` tasks at a time. */
@@ -31,7 +33,8 @@ export interface Workers {
   readonly here?: LocalLane | undefined;
   /** Is called once, when the job is about to use all its threads. */
   readonly beforeThreads?: () => void;
-  readonly askModel?: AskModel | undefined;
+  /** The option by which the user could let the runs connect to a server. Undefined if they may. */
+  readonly unconfirmed?: string | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;
   /** Hears of how many variants a sweep has read the warm-up, before its first run. */
@@ -49,19 +52,21 @@ export class Lanes implements AsyncDisposable {
 
   /** @param runs how many the job has, at most */
   constructor(given: Workers, runs: number) {
-    const { inputs, workers, remote, here, signal, onProgress, askModel, beforeThreads } = given;
+    const { inputs, workers, remote, signal, onProgress, unconfirmed } = given;
     const ended = AbortSignal.any([this.#closing.signal, signal ?? this.#closing.signal]);
     const length = remote === undefined ? workers : 0;
-    this.#threads = Array.from({ length }, () => new SweepThread(inputs, ended, workers, askModel));
+    this.#threads = Array.from({ length }, () => new SweepThread(inputs, ended, workers, given));
     this.#onProgress = onProgress;
-    if (remote !== undefined) this.all = Array.from({ length: workers }, () => remote);
-    else if (needsThreads(given, runs)) {
-      beforeThreads?.();
-      this.all = this.#threads;
-    } else {
-      const payoff = new ThreadPayoff(runs, workers);
-      this.all = openedOnDemand(here ?? this.#threads[0], this.#threads, { payoff, beforeThreads });
-    }
+    const lanes = remote === undefined ? this.#local(given, runs) : Array.from({ length: workers }, () => remote);
+    this.all = unconfirmed === undefined ? lanes : lanes.map((lane) => withoutConnections(lane, unconfirmed));
+  }
+
+  #local(given: Workers, runs: number): readonly Lane[] {
+    const { here = this.#threads[0], workers, beforeThreads } = given;
+    if (!needsThreads(given, runs))
+      return openedOnDemand(here, this.#threads, { payoff: new ThreadPayoff(runs, workers), beforeThreads });
+    beforeThreads?.();
+    return this.#threads;
   }
 
   /** @param keep takes what is needed of each answer, so that the rest can be freed */
@@ -81,9 +86,29 @@ export class Lanes implements AsyncDisposable {
   }
 }
 
+/** A lane whose first run that connects to a server ends the whole job. */
+function withoutConnections(lane: Lane, option: string): Lane {
+  const marked = <Task>(task: Task): Task => ({ ...task, isUnconfirmed: true });
+  const checked = <Answer extends object>(answer: Answer): Answer => {
+    const { connectedTo } = answer as Partial<Failure>;
+    if (connectedTo !== undefined) throw new UserError(refusalText(connectedTo, option));
+    return answer;
+  };
+  const runBatch = lane.runBatch?.bind(lane);
+  const askWarmUp = lane.askWarmUp?.bind(lane);
+  return {
+    opened: lane.opened,
+    run: async (task) => checked(await lane.run(marked(task))),
+    ...(runBatch && {
+      runBatch: (tasks, onAnswer) => runBatch(tasks.map(marked), (answer) => onAnswer(checked(answer))),
+    }),
+    ...(askWarmUp && { askWarmUp: async (task) => checked(await askWarmUp(marked(task))) }),
+  };
+}
+
 /** Whether a job should use all threads from its start. Advisers mostly wait, and only a thread's end frees the copies of a script. */
-function needsThreads({ inputs, askModel }: Workers, runs: number): boolean {
-  if (askModel !== undefined) return true;
+function needsThreads({ inputs, askModel, askService }: Workers, runs: number): boolean {
+  if ((askModel ?? askService) !== undefined) return true;
   if (isPythonFile(inputs.agentPath ?? "")) return false;
   const bars = [inputs.bars, ...(inputs.others ?? [])].reduce((sum, { facts }) => sum + facts.count, 0);
   return runs > RUNS_PER_WORKER || runs * bars > SMALL_JOB_BARS_MAX;

@@ -27,8 +27,8 @@ import type { Failure, RunAnswer, RunTask, SweepInputs } from "./run-variant.ts"
 import { parametersText } from "./space.ts";
 import type { Watched, WorkerData, WorkerMessage, WorkerTask } from "./sweep-worker.ts";
 import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";
-import { serveModel } from "../advice/model-channel.ts";
-import type { AskModel } from "../model-calls/answers.ts";
+import { serveAskers } from "../advice/model-channel.ts";
+import type { Askers } from "../model-calls/answers.ts";
 
 const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
 const LOOK_MS = 100;
@@ -46,7 +46,7 @@ const blocked = new Set<Worker>();
 export class SweepThread {
   readonly #inputs: SweepInputs;
   readonly #signal: AbortSignal;
-  readonly #askModel: AskModel | undefined;
+  readonly #askers: Askers;
   readonly #modelStop = new AbortController();
   readonly #env: NodeJS.ProcessEnv;
   #worker: Worker | undefined;
@@ -59,9 +59,9 @@ export class SweepThread {
   #losses = 0;
 
   /** @param threads how many share the machine's memory */
-  constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1, askModel?: AskModel) {
+  constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1, askers: Askers = {}) {
     this.#inputs = inputs;
-    this.#askModel = askModel;
+    this.#askers = askers;
     this.#signal = AbortSignal.any([signal, this.#modelStop.signal]);
     this.#threads = threads;
     this.#env = environmentFor(inputs);
@@ -160,12 +160,12 @@ export class SweepThread {
 
   #start(): Worker {
     const resourceLimits = { maxOldGenerationSizeMb: Math.floor(this.#heapBytes / MIB) };
-    const modelPort = this.#askModel && serveModel(this.#askModel, (error) => this.#modelStop.abort(error));
-    const workerData: WorkerData = { inputs: this.#inputs, modelPort };
+    const askers = serveAskers(this.#askers, (error) => this.#modelStop.abort(error));
+    const workerData: WorkerData = { inputs: this.#inputs, askers };
     // An error between two runs belongs to neither; the next one starts a new thread.
     return new Worker(WORKER_URL, {
       workerData,
-      transferList: modelPort ? [modelPort] : [],
+      transferList: askers ? [askers.port] : [],
       resourceLimits,
       env: this.#env,
     }).on("error", () => undefined);

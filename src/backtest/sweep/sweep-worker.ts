@@ -1,4 +1,4 @@
-import { type MessagePort, parentPort, workerData } from "node:worker_threads";
+import { parentPort, workerData } from "node:worker_threads";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
 import { keepTables } from "../../runs/python/kept-tables.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
@@ -7,11 +7,11 @@ import { agentLoader } from "./agent-loader.ts";
 import { openInputs, runVariant, withFollowing } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { answerWarmUp, isWarmUpTask, type WarmUpAnswer, type WarmUpTask } from "./warm-up-tasks.ts";
-import { askThrough } from "../advice/model-channel.ts";
+import { type AskersEnd, askThrough } from "../advice/model-channel.ts";
 
 export interface WorkerData {
   readonly inputs: SweepInputs;
-  readonly modelPort: MessagePort | undefined;
+  readonly askers: AskersEnd | undefined;
 }
 
 /** The memory in which the parent follows a run. */
@@ -25,9 +25,9 @@ export type WorkerMessage = Watched | RunAnswer | RunAnswer[] | WarmUpAnswer;
 export type WorkerTask = RunTask | RunTask[] | WarmUpTask;
 
 parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies Watched);
-const { inputs, modelPort } = workerData as WorkerData;
+const { inputs, askers } = workerData as WorkerData;
 const { agentPath = "" } = inputs;
-const shared = { ...openInputs(inputs), askModel: modelPort && askThrough(modelPort) };
+const shared = { ...openInputs(inputs), ...(askers && askThrough(askers)) };
 // A thread serves one job. When it ends, the pipes of a table's process close, and that ends too.
 keepTables();
 // What an agent logs would be repeated for every run.

@@ -5,10 +5,17 @@ import { UserError } from "../../core/errors.ts";
 import { type Interruption, playInterruptibly } from "../engine/interruption.ts";
 import { closeProcesses } from "../host/close-processes.ts";
 import { declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../engine/warm-up-probe.ts";
-import { beginVariant, type Failure, failureOf, type RunTask, type SharedOptions } from "./run-variant.ts";
+import {
+  beginVariant,
+  type Failure,
+  failureOf,
+  type RunTask,
+  type SharedOptions,
+  withinConsent,
+} from "./run-variant.ts";
 
 /** Asks what several variants need, or where the warm-up of one ends. */
-export type WarmUpTask = Pick<RunTask, "seed" | "fromMs"> &
+export type WarmUpTask = Pick<RunTask, "seed" | "fromMs" | "isUnconfirmed"> &
   ({ readonly needsOf: readonly RunTask["parameters"][] } | { readonly startOf: RunTask["parameters"] });
 
 export type WarmUpSummary = { readonly needs: readonly WarmUpNeeds[] } | ProbedStart;
@@ -19,7 +26,11 @@ export function isWarmUpTask(task: RunTask | WarmUpTask): task is WarmUpTask {
 }
 
 /** The variants of one task share a copy of the file, since to load it can take longer than a run. */
-export async function answerWarmUp(
+export function answerWarmUp(...given: Parameters<typeof playWarmUp>): Promise<WarmUpAnswer> {
+  return withinConsent(given[0], () => playWarmUp(...given));
+}
+
+async function playWarmUp(
   task: WarmUpTask,
   shared: SharedOptions,
   load: () => Promise<{ readonly create: AgentFactory<never> }>,

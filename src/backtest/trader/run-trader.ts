@@ -2,10 +2,11 @@ import { MODEL_SERVICE, type ModelRequest } from "../../agents/ai/model-protocol
 import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { Outside } from "../../kernel/outside.ts";
+import { stepLine } from "../../runs/decisions/decision-file.ts";
 import { serviceOfMember } from "../../runs/inputs/swarm-module.ts";
 import { DecisionLog } from "../../trading/decision-log.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
-import { askAdviser, askService, type BarQuestion, type RecordedAnswer } from "../model-calls/answers.ts";
+import { askAdviser, type BarQuestion, type RecordedAnswer, serviceAsker } from "../model-calls/answers.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { noteTraderStep } from "../repeat/trader-choices.ts";
@@ -54,7 +55,7 @@ export async function runTrader(
     Math.min(...series.map((bars) => bars.firstMs)),
     Math.max(...series.map((bars) => bars.lastMs)),
   ];
-  log.listeners.add((event) => void steps.push(Buffer.from(`${JSON.stringify(event)}\n`)));
+  log.listeners.add((event) => void steps.push(Buffer.from(`${stepLine(event)}\n`)));
   if (choices !== undefined) log.listeners.add((event) => noteTraderStep(choices, event));
   const lessons = { reviews: 0, failedReviews: 0, wereShown: false };
   log.listeners.add((event) => {
@@ -74,11 +75,11 @@ export async function runTrader(
     onDecision: (event) => log.add(event),
   });
   const outside = new Outside(inputs.services);
+  const askService = serviceAsker(outside, { askService: inputs.askService, repeat });
   const answerTo = async (question: BarQuestion): Promise<RecordedAnswer> => {
     const { key, askedNs, latencyNs = 0, service } = question;
     if (question.isAdvice === true) return askAdviser(model.advise, question, repeat);
-    // Of the rest, only the question of a trader has a key. The others come from members that are code.
-    if (key === undefined) return askService(outside, question);
+    if (key === undefined || question.own !== undefined) return askService(question);
     onProgress?.(askedNs / 1e6 / (lastMs - firstMs), firstMs + askedNs / 1e6);
     const asker = members.find(({ name }) => service === serviceOfMember(name, MODEL_SERVICE)) ?? trader;
     // The agent's clock may jump over a weekend between two requests, which must not shorten the real wait.

@@ -15,7 +15,7 @@ import { backtestSummary, storeBacktest, type StoredBacktest } from "../../backt
 import { runChecked, type CheckedBacktest, type Checks } from "../../backtest/checked-backtest.ts";
 import { instrumentRows } from "../../backtest/instruments/describe-instruments.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
-import { unrecordedModelOf } from "../../backtest/model-calls/paid-calls.ts";
+import { connectedPeerOf } from "../../backtest/model-calls/paid-calls.ts";
 import { DAY_MS, timeText } from "../../data/time/bar-time.ts";
 import type { Parcel } from "../../lab/fleet/work.ts";
 import { isTrader, type Swarm } from "../../runs/inputs/swarm-file.ts";
@@ -98,9 +98,7 @@ export async function backtestCommand(
     const settled = { ...request.settingsFor(loaded), marketModel };
     const unadvised = { file, inputs: loaded, settings: settled };
     await using paying = new AsyncDisposableStack();
-    const advice = paying.use(
-      await openAdvisers(unadvised, { ...options, renewsUnusable: options.cache === false }, bar),
-    );
+    const advice = paying.use(await openAdvisers(unadvised, { ...options, asksAnew: options.cache === false }, bar));
     const { inputs, settings } = advice ?? unadvised;
     const show = (share: number, text: string): void => bar.update(share, text);
     if (options.repeat !== undefined && options.queueUrl !== undefined)
@@ -117,7 +115,7 @@ export async function backtestCommand(
       ...periodWarnings(inputs, sources),
       ...warningsOf(inputs, code, swarm),
     ]);
-    const paysForLayers = options.compare === true && unrecordedModelOf(file) !== undefined;
+    const paysForLayers = options.compare === true && connectedPeerOf(file) !== undefined;
     checkRequest(options, { file, inputs, runs: paysForLayers ? 1 + MARKET_LAYERS.length : 1, option: CONFIRM_COST });
     const checks = {
       isChecked: options.check !== false,

@@ -5,6 +5,11 @@ import { sharedOption } from "../shell/shared-options.ts";
 
 export const CONFIRM_COST = "--confirm-cost";
 
+/** The option that the user would have to add before many runs may connect to a server. Undefined if it is there. */
+export function unconfirmedOf({ confirmCost }: { readonly confirmCost?: boolean | undefined }): string | undefined {
+  return confirmCost === true ? undefined : CONFIRM_COST;
+}
+
 /** @param subject what is run again */
 export function addLuckFlags(command: Command, subject: string): Command {
   const text = `rerun ${subject} on this many randomised histories, to see how often luck does as well`;

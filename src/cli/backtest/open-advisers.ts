@@ -1,5 +1,5 @@
 import type { AdviceJob, AdviceSession } from "../../backtest/advice/advice-session.ts";
-import { advisersOf } from "../../backtest/advice/advised.ts";
+import { advisersOf, pricedServicesOf } from "../../backtest/advice/advised.ts";
 import { openAdvice } from "../../backtest/advice/open-advice.ts";
 import { UserError } from "../../core/errors.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
@@ -10,7 +10,7 @@ import { type AdviceFlags, adviceRequestOf } from "./advice-flags.ts";
 interface Flags extends AdviceFlags {
   readonly against?: readonly string[] | undefined;
   readonly queueUrl?: string | undefined;
-  readonly renewsUnusable?: boolean | undefined;
+  readonly asksAnew?: boolean | undefined;
   readonly runs: string;
   readonly quiet?: boolean;
 }
@@ -21,16 +21,17 @@ export function openAdvisers(
   flags: Flags,
   bar: ProgressBar,
 ): Promise<AdviceSession | undefined> {
-  if (flags.queueUrl !== undefined && advisersOf(job.inputs.agent).length > 0)
+  const { agent } = job.inputs;
+  if (flags.queueUrl !== undefined && advisersOf(agent).length + pricedServicesOf(agent).length > 0)
     throw new UserError(
-      "--queue: advisers share one cache and one cap, which other machines cannot reach: leave it out",
+      "--queue: advisers and paid services share one cache and one cap, which other machines cannot reach: leave it out",
     );
   const terminal = createTerminal(flags);
   const log = (text: string): void => {
     bar.clear();
     terminal.log(text);
   };
-  const request = { ...adviceRequestOf(flags), against: flags.against, renewsUnusable: flags.renewsUnusable };
+  const request = { ...adviceRequestOf(flags), against: flags.against, asksAnew: flags.asksAnew };
   return openAdvice({ ...job, request, runs: flags.runs, log, ...patientInterrupt() });
 }
 

@@ -2,15 +2,16 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
 import { UserError } from "../../core/errors.ts";
-import { checkCostConfirmed, ownServicesOf, unrecordedPayeeOf } from "../../backtest/model-calls/paid-calls.ts";
+import { checkCostConfirmed, connectedPeerOf } from "../../backtest/model-calls/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
 import { refuseRerun, tryDefaultLimits, withLimitsOutcome } from "../../backtest/checks/default-limits.ts";
 import { CappedModel } from "../../backtest/model-calls/capped-model.ts";
+import { KeptServices } from "../../backtest/model-calls/kept-services.ts";
 import { ModelStop } from "../../backtest/model-calls/model-stop.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
 import type { TraderRun } from "../../backtest/trader/run-trader.ts";
 import { failedDecisions, modelFindings } from "../../backtest/trader/trader-report.ts";
-import { advisersOf } from "../../backtest/advice/advised.ts";
+import { advisersOf, servicesOf } from "../../backtest/advice/advised.ts";
 import { ChoiceLog } from "../../backtest/repeat/choice-log.ts";
 import { type Roll, rollOf, withDice } from "../../backtest/repeat/with-dice.ts";
 import { asOneRun } from "../../backtest/repeat/one-run.ts";
@@ -54,6 +55,7 @@ export class TraderRuns {
   readonly #bar: ProgressBar;
   readonly #log: (text: string) => void;
   readonly #model: CappedModel;
+  readonly #services: KeptServices | undefined;
   readonly #interrupt = new AbortController();
   /** Round by round, so that a stop leaves all traders with about as many runs. */
   readonly #heats: readonly Heat[];
@@ -77,6 +79,15 @@ export class TraderRuns {
     };
     const { usdMax, tokensMax } = plan;
     this.#model = new CappedModel({ cacheFile, usdMax, tokensMax, signal: this.#interrupt.signal, log: this.#log });
+    const { inputs, settings, sources } = plan;
+    if (settings.traders !== undefined && servicesOf(inputs.agent).length > 0)
+      this.#services = new KeptServices({
+        file: resolve(sources.agent),
+        inputs,
+        model: this.#model,
+        asksAnew: false,
+        log: this.#log,
+      });
   }
 
   /** Sends nothing. Each request depends on the answers before it, so only a run can tell what is cached. */
@@ -88,8 +99,8 @@ export class TraderRuns {
     };
     const { entrants, runs } = this.#plan;
     const runsCovered = entrants.map(() => 0);
-    // The services of a swarm's other members have no cache, so a rehearsal would call them.
-    const hasServices = Object.keys(this.#plan.inputs.services).length > 0;
+    // A rehearsal would call the services of a swarm's other members.
+    const hasServices = this.#services !== undefined;
     for (const heat of this.#heats) {
       if (!isPaid(heat.entrant) || hasServices || !existsSync(this.#cacheFile)) continue;
       const stop = await this.#run(heat, { answer, advise: answer });
@@ -127,7 +138,7 @@ export class TraderRuns {
 
   #withDice(entrant: Entrant, run: TraderRun): TraderRun {
     const { inputs, runs, paysAdvisers = false } = this.#plan;
-    const asksOthers = paysAdvisers || ownServicesOf(inputs).length > 0;
+    const asksOthers = paysAdvisers || servicesOf(inputs.agent).length > 0;
     const hasDice =
       asksOthers || run.allTotals.some((totals) => !totals.isStandIn && failedDecisions({ totals }) < totals.decisions);
     if (runs === 1) return hasDice ? asOneRun(run) : run;
@@ -159,8 +170,14 @@ export class TraderRuns {
     const { entrants, inputs, settings } = this.#plan;
     const shared = { ...settings, ...inputs };
     const run = async (given: SharedOptions, task: RunTask): Promise<BacktestRecord> => {
-      const variant = withAgent(given, (await this.#freshCode()).agent, task);
-      const ended = await runTrader(entrants[0].trader, { inputs, settings, variant, model: this.#model });
+      const code = await this.#freshCode();
+      const variant = withAgent(given, code.agent, task);
+      const ended = await runTrader(entrants[0].trader, {
+        inputs: { ...inputs, ...code },
+        settings,
+        variant,
+        model: this.#model,
+      });
       return { ...ended.record, findings: [...(ended.record.findings ?? []), ...modelFindings(ended)] };
     };
     return this.#paying(() =>
@@ -177,9 +194,9 @@ export class TraderRuns {
   async #withDefaultLimits(entrant: Entrant, run: TraderRun): Promise<TraderRun> {
     const { inputs, settings, sources, paysAdvisers } = this.#plan;
     const outcome = await tryDefaultLimits(run.record, async (limits) => {
-      const asksService = ownServicesOf(inputs).length > 0;
+      const asksService = servicesOf(inputs.agent).length > 0;
       if (isPaid(entrant) || paysAdvisers === true || asksService) refuseRerun("a model");
-      const payee = settings.traders && unrecordedPayeeOf(sources.agent);
+      const payee = settings.traders && connectedPeerOf(sources.agent);
       if (payee !== undefined) refuseRerun(payee);
       const job = {
         inputs: { ...inputs, ...(await this.#freshCode()) },
@@ -196,13 +213,14 @@ export class TraderRuns {
     const { signal, release } = onInterrupt();
     signal.addEventListener("abort", () => this.#interrupt.abort());
     // With no answer to wait for, Ctrl-C may end the process at once.
-    if (!paysModel) release();
+    if (!paysModel && this.#services === undefined) release();
     try {
       return await work();
     } finally {
       release();
       this.#bar.clear();
-      if (paysModel) this.#log(`${this.#model.spending}; answers are kept in ${this.#cacheFile}`);
+      const spending = [paysModel ? this.#model.spending : undefined, this.#services?.spending].filter(Boolean);
+      if (spending.length > 0) this.#log(`${spending.join("; ")}; answers are kept in ${this.#cacheFile}`);
     }
   }
 
@@ -246,11 +264,11 @@ export class TraderRuns {
   }
 
   /** A swarm's other members are loaded anew for each run, so that no state of their modules passes on. */
-  async #freshCode(): Promise<Pick<TraderPlan["inputs"], "agent" | "services">> {
+  async #freshCode(): Promise<Pick<TraderPlan["inputs"], "agent" | "services" | "askService">> {
     const { inputs, settings, sources } = this.#plan;
     if (settings.traders === undefined) return { agent: inputs.agent, services: inputs.services };
     const { create: agent, services } = await loadFreshModule(resolve(sources.agent));
-    return { agent, services };
+    return { agent, services, askService: this.#services?.ask };
   }
 
   #stopText(at: number): string {

@@ -18,7 +18,7 @@ import { warningsOf } from "./backtest-command.ts";
 import { requestOfFlags } from "./backtest-options.ts";
 import { capsOf, type Entrant, entrantOf, type TraderFlags, type TraderPlan } from "./trader-plan.ts";
 import { modelsOf, usualTokensMax } from "../../backtest/advice/advice-session.ts";
-import { advisersOf, refuseAdviceOptions } from "../../backtest/advice/advised.ts";
+import { advisersOf, pricedServicesOf, refuseModelOptions } from "../../backtest/advice/advised.ts";
 import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
 import { adviceRequestOf } from "./advice-flags.ts";
 
@@ -42,9 +42,11 @@ export async function planSwarmTraders(file: string, flags: TraderFlags): Promis
   const entrants = fitted.map(({ entrant }) => entrant);
   const traders = Object.fromEntries(fitted.map(({ trader }) => [trader.name, trader]));
   const request = adviceRequestOf(flags);
-  const advice = advisersOf(inputs.agent).length > 0 ? adviceSettingsOf(request) : undefined;
-  if (advice === undefined)
-    refuseAdviceOptions(inputs.name, { model: request.model, modelBudget: request.modelBudget });
+  const hasAdvisers = advisersOf(inputs.agent).length > 0;
+  const hasPriced = pricedServicesOf(inputs.agent).length > 0;
+  const advice = hasAdvisers || hasPriced ? adviceSettingsOf(request) : undefined;
+  if (!hasAdvisers)
+    refuseModelOptions(inputs.name, { model: request.model, modelBudget: request.modelBudget }, hasPriced);
   const models = advice === undefined ? [] : modelsOf(inputs, advice, request);
   const { usdMax, tokensMax } = capsOf(entrants, flags);
   return {

@@ -14,11 +14,13 @@ import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { giveThreadsRoom, withJobFlags } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import type { ProgressBar } from "../shell/progress.ts";
+import { unconfirmedOf } from "./luck-options.ts";
 import { openFleet } from "./open-fleet.ts";
 
 export interface WorkerFlags {
   readonly workers?: number | undefined;
   readonly queueUrl?: string | undefined;
+  readonly confirmCost?: boolean | undefined;
   readonly cache?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
@@ -66,6 +68,8 @@ export async function withWorkers<Result>(
       inputs: ofRuns,
       here: mayRunHere ? hereLane(ofRuns, { interruption, signal }) : undefined,
       askModel: inputs.askModel,
+      askService: fleet === undefined ? inputs.askService : undefined,
+      unconfirmed: unconfirmedOf(flags),
       remote: fleet && {
         run: (task) => fleet.run({ kind: "sweep", ...task }),
         askWarmUp: (task) => fleet.run({ kind: "warm-up", ...task }),

@@ -24,7 +24,7 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { CONFIRM_COST } from "../backtest/luck-options.ts";
+import { CONFIRM_COST, unconfirmedOf } from "../backtest/luck-options.ts";
 import { openFleet } from "../backtest/open-fleet.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -163,10 +163,14 @@ async function runAll(job: Job, options: ScenarioSweepOptions): Promise<void> {
     installLocalChain((message) => createTerminal(options).log(message));
   const workers = Math.min(options.workers ?? Infinity, availableParallelism());
   const checkUnedited = watchFiles(job);
-  const isComplete = await runSeparately(commands, { ...options, workers }, (summary, task) => {
-    checkUnedited();
-    job.onFigures(figuresOf(summary, job.tasks[task]), task);
-  });
+  const isComplete = await runSeparately(
+    commands,
+    { ...options, workers, unconfirmed: unconfirmedOf(options) },
+    (summary, task) => {
+      checkUnedited();
+      job.onFigures(figuresOf(summary, job.tasks[task]), task);
+    },
+  );
   if (!isComplete) throw new UserError("interrupted", { exitCode: ExitCode.interrupted });
 }
 

@@ -17,7 +17,11 @@ export type SeparateRun = readonly string[] | { readonly after: number; readonly
  */
 export async function runSeparately(
   commands: readonly SeparateRun[],
-  options: { readonly workers?: number | undefined; readonly quiet?: boolean | undefined },
+  options: {
+    readonly workers?: number | undefined;
+    readonly quiet?: boolean | undefined;
+    readonly unconfirmed?: string | undefined;
+  },
   onSummary: (summary: Summary, run: number, folder: string) => void,
 ): Promise<boolean> {
   const { workers = availableParallelism() } = options;
@@ -37,7 +41,9 @@ export async function runSeparately(
   const fly = async (run: number): Promise<void> => {
     const command = commands[run];
     const args = "after" in command ? command.args() : command;
-    await runAlone(args, { signal }, (summary, folder) => onSummary(summary, run, folder));
+    await runAlone(args, { signal, unconfirmed: options.unconfirmed }, (summary, folder) =>
+      onSummary(summary, run, folder),
+    );
     const done = ended.add(run).size;
     // The first runs end at about the same time.
     const leftMs = ((performance.now() - startMs) / Math.max(done, Math.min(workers, count))) * (count - done);

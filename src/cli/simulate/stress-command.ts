@@ -1,6 +1,7 @@
 import { join, relative, resolve } from "node:path";
 import { formatDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { hasAdvisers } from "../trade/advice-field.ts";
 import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
 import { CALM, conditionOf, DEFAULT_STRESSES } from "../../lab/stress/conditions.ts";
 import { stressFindings } from "../../lab/stress/stress-findings.ts";
@@ -15,7 +16,7 @@ import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { reportsOf } from "../../world/scenario/check-desks.ts";
 import { originMsOf } from "../../world/scenario/origin-of.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { CONFIRM_COST } from "../backtest/luck-options.ts";
+import { CONFIRM_COST, unconfirmedOf } from "../backtest/luck-options.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { readMarket, scenarioInMarket } from "../trade/market-scenario.ts";
@@ -71,7 +72,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   terminal.log(lines.join("\n"));
   const differences = await differencesIn(scenario, file);
   if (differences.length > 0) terminal.log(freqtradeText(differences));
-  if ((strategy.swarm?.opened ?? [strategy]).some(({ advisers }) => advisers !== undefined))
+  if ((strategy.swarm?.opened ?? [strategy]).some(hasAdvisers))
     terminal.log("warning: no model is asked, so the advisers always answer with otherwise");
   if (strategy.intervalMs !== undefined)
     terminal.log(
@@ -135,19 +136,23 @@ async function flyDays(
     return run === calm ? runArgsOf(run) : { after: calm, args: () => runArgsOf(run) };
   });
   const flown: Day[] = [];
-  const isComplete = await runSeparately(commands, options, (summary, run, folder) => {
-    flown[run] = { ...dayOf(summary, commandLine(runArgsOf(run))), strike: aimed.get(run)?.strike };
-    if (aimed.has(run)) return;
-    const fills = boundedFile(join(folder, "fills.csv"), BytesMax.state).toString();
-    const holdings = holdingsOf(fills, { symbol, lot, originMs: originMsOf(scenario) });
-    for (const [place, name] of names.entries()) {
-      if (name === CALM) continue;
-      const condition = conditionOf(name, { seed: summary.seed, duration: scenario.duration });
-      const strike = strikeOf(condition, holdings);
-      const stress = strike.atNs === condition.atNs ? name : `${name}@${formatDuration(strike.atNs)}`;
-      aimed.set(run + place, { stress, strike });
-    }
-  });
+  const isComplete = await runSeparately(
+    commands,
+    { ...options, unconfirmed: unconfirmedOf(options) },
+    (summary, run, folder) => {
+      flown[run] = { ...dayOf(summary, commandLine(runArgsOf(run))), strike: aimed.get(run)?.strike };
+      if (aimed.has(run)) return;
+      const fills = boundedFile(join(folder, "fills.csv"), BytesMax.state).toString();
+      const holdings = holdingsOf(fills, { symbol, lot, originMs: originMsOf(scenario) });
+      for (const [place, name] of names.entries()) {
+        if (name === CALM) continue;
+        const condition = conditionOf(name, { seed: summary.seed, duration: scenario.duration });
+        const strike = strikeOf(condition, holdings);
+        const stress = strike.atNs === condition.atNs ? name : `${name}@${formatDuration(strike.atNs)}`;
+        aimed.set(run + place, { stress, strike });
+      }
+    },
+  );
   return { flown, isComplete };
 }
 

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
+import { UNCONFIRMED_VARIABLE } from "../../runs/watchdog/connections.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { shellQuoted } from "../../core/shell-quote.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
@@ -16,6 +17,8 @@ interface AloneOptions {
   readonly signal?: AbortSignal;
   /** On a worker: the job's folder. The run is then written there, and a Ctrl-C that is meant for the worker spares it. */
   readonly jobFolder?: string;
+  /** If set, the run ends once a strategy connects to a server, and names this option as the way to allow it. */
+  readonly unconfirmed?: string | undefined;
 }
 
 /**
@@ -25,14 +28,14 @@ interface AloneOptions {
  */
 export async function runAlone<Result>(
   args: readonly string[],
-  { signal, jobFolder }: AloneOptions,
+  { signal, jobFolder, unconfirmed }: AloneOptions,
   read: (summary: Summary, folder: string) => Result,
 ): Promise<Result> {
   const folder = mkdtempSync(join(jobFolder ?? tmpdir(), "tradeswarm-"));
   const child = spawn(process.execPath, [LAUNCHER, ...args, "--runs", folder, "--json", "--quiet"], {
     detached: jobFolder !== undefined,
     // With this variable, the run ends when this process is killed.
-    env: { ...process.env, TRADESWARM_LAUNCHER: String(process.pid) },
+    env: { ...process.env, TRADESWARM_LAUNCHER: String(process.pid), [UNCONFIRMED_VARIABLE]: unconfirmed },
   });
   const stop = (): void => void child.kill();
   signal?.addEventListener("abort", stop);

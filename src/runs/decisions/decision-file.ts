@@ -3,6 +3,7 @@ import { join } from "node:path";
 
 import type { DecisionEvent } from "../../agents/decision-event.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
+import { withoutSecretTexts } from "../../store/keys/find-secrets.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { DecisionRecord } from "./decision-record.ts";
 import { applyStep, Prompts } from "./decision-record.ts";
@@ -10,13 +11,18 @@ import { applyStep, Prompts } from "./decision-record.ts";
 /** One `DecisionEvent` a line, in a run's or a desk's folder. */
 export const DECISIONS_FILE = "decisions.jsonl";
 
+/** A strategy may hand its service a key with the request. */
+export function stepLine(event: DecisionEvent): string {
+  const isQuestion = event.kind === "begun" && event.adviser !== undefined;
+  return JSON.stringify(isQuestion ? { ...event, snapshot: withoutSecretTexts(event.snapshot) } : event);
+}
+
 /** Appends each step as it happens. A write that fails is the failure of the agent: it may not decide off the record. */
 export function writeDecisions(desks: readonly Desk[], folder: string): void {
   const path = join(folder, DECISIONS_FILE);
   // An earlier epoch may have ended in the middle of a line.
   if (existsSync(path)) appendFileSync(path, "\n");
-  for (const { decisions } of desks)
-    decisions.listeners.add((event) => appendFileSync(path, `${JSON.stringify(event)}\n`));
+  for (const { decisions } of desks) decisions.listeners.add((event) => appendFileSync(path, `${stepLine(event)}\n`));
 }
 
 /**
@@ -27,7 +33,7 @@ export function rewriteDecisions(desks: readonly Desk[], folder: string): () => 
   const lines: string[] = [];
   let isReplaying = true;
   for (const { decisions } of desks)
-    decisions.listeners.add((event) => void (isReplaying && lines.push(JSON.stringify(event))));
+    decisions.listeners.add((event) => void (isReplaying && lines.push(stepLine(event))));
   return () => {
     isReplaying = false;
     const path = join(folder, DECISIONS_FILE);

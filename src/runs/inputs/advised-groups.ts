@@ -1,7 +1,7 @@
 // The strategies with advisers on a scenario's desks, and what must hold before they start.
 import { dirname, resolve } from "node:path";
 
-import { type LoadedAdviser, USUAL_ADVICE } from "../../agents/advice/adviser.ts";
+import { type LoadedAdvisers, USUAL_ADVICE } from "../../agents/advice/adviser.ts";
 import { checkPayable, isPriced } from "../../agents/advice/check-payable.ts";
 import type { ModelSettings } from "../../agents/ai/settings.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
@@ -22,6 +22,8 @@ export interface AdvisedGroup {
   readonly models: readonly ModelSettings[];
   /** The names of the advisers without one. */
   readonly modelless: readonly string[];
+  /** The names of the services that state a cost. */
+  readonly paidServices: readonly string[];
 }
 
 /** @param desk all if left out @throws {UserError} if a group's `advice` does not fit its file or its desk */
@@ -29,29 +31,31 @@ export async function advisedGroupsOf(scenario: Scenario, file: string, desk?: s
   const found: AdvisedGroup[] = [];
   const groups = runningAgents(scenario).filter((group) => group.desk === (desk ?? group.desk));
   for (const [path, ofFile] of Map.groupBy(groups, (group) => resolve(dirname(file), group.file))) {
-    const create = await loadIfItHas(path, /\badvisers\b/);
+    const create = await loadIfItHas(path, /\b(?:advisers|services)\b/);
     if (create === undefined) continue;
     const declared = advisersIn(barSettingsOf(create));
     remoteOf(create)?.close();
     for (const spec of ofFile) {
       checkAdviceOfGroup(spec, declared);
-      if (declared !== undefined) found.push(groupOf(spec, [...declared.byName.values()], scenario));
+      if (declared !== undefined) found.push(groupOf(spec, declared, scenario));
     }
   }
   return found;
 }
 
-function groupOf(spec: AdvisedGroup["spec"], advisers: readonly LoadedAdviser[], scenario: Scenario): AdvisedGroup {
+function groupOf(spec: AdvisedGroup["spec"], declared: LoadedAdvisers, scenario: Scenario): AdvisedGroup {
+  const advisers = [...declared.byName.values()];
   const { advice = USUAL_ADVICE } = spec;
   const desk = scenario.desks.find(({ name }) => name === spec.desk);
   // An exchange tells its quote asset only later, and the desk then checks this again.
   const currency = desk && (reportsOf(scenario, desk) || Object.keys(desk.cash).join(" or "));
-  checkPayable(advisers, advice, currency === undefined || currency === "" ? "USD" : currency);
+  checkPayable(declared, advice, currency === undefined || currency === "" ? "USD" : currency);
   const models = advisers.flatMap((adviser) => adviser.modelUnder(advice.model) ?? []);
   const modelless = advisers
     .filter((adviser) => adviser.modelUnder(advice.model) === undefined)
     .map(({ name }) => name);
-  return { spec, models, modelless };
+  const paidServices = [...declared.services.values()].filter(({ costMicroUsd = 0 }) => costMicroUsd > 0);
+  return { spec, models, modelless, paidServices: paidServices.map(({ name }) => name) };
 }
 
 /** @throws {UserError} */
@@ -79,13 +83,13 @@ export async function loadClients(groups: readonly AdvisedGroup[]): Promise<void
 /** For each strategy: whom it asks, and the most that this can cost. */
 export function adviceTerms(groups: readonly AdvisedGroup[]): string[] {
   const lines = groups.flatMap((group) => {
-    const { spec, models, modelless } = group;
+    const { spec, models, modelless, paidServices } = group;
     const { usdPerDay, tokensPerDay, usdInAll } = (spec.advice ?? USUAL_ADVICE).budget;
     const usd = (amount: number): string => `${Number(amount.toPrecision(4))} USD`;
     const bound = models.every((model) => isPriced(model))
       ? `${usd(usdPerDay)} a day${usdInAll === undefined ? "" : `, and ${usd(usdInAll)} in all`}`
       : `${tokensPerDay.toLocaleString("en-US")} tokens a day, at an unknown price`;
-    const names = [...new Set(models.map(({ name }) => name))];
+    const names = [...new Set(models.map(({ name }) => name)), ...paidServices];
     return [
       ...(names.length > 0 ? [`${strategyOf(group)} asks ${namesText(names)} for at most ${bound}`] : []),
       ...(modelless.length > 0 ? [`no model: ${namesText(modelless)} will always answer with otherwise`] : []),

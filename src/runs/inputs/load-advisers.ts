@@ -33,11 +33,11 @@ const declaration = z.object({
 });
 
 /** @throws {UserError} that names the place of the mistake */
-export function loadAdvisers(declared: unknown, services: readonly string[] = []): LoadedAdvisers {
+export function loadAdvisers(declared: unknown, services: LoadedAdvisers["services"] = new Map()): LoadedAdvisers {
   if (!isObject(declared) || Array.isArray(declared))
     throw new UserError("advisers: expected them by name, such as { risk: { prompt, answer, otherwise } }");
   checkNames("advisers", Object.keys(declared));
-  const taken = services.find((name) => Object.hasOwn(declared, name));
+  const taken = services.keys().find((name) => Object.hasOwn(declared, name));
   if (taken !== undefined) throw new UserError(`advisers.${taken}: a service has the same name`);
   const byName = new Map(Object.entries(declared).map(([name, given]) => [name, loadAdviser(name, given)]));
   return { byName, services };

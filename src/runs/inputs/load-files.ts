@@ -22,6 +22,9 @@ import { printable } from "../../core/printable.ts";
 import { sourceOf, viewOf } from "../code/kept-code.ts";
 import { hashSource, isFile } from "../code/source-files.ts";
 
+/** Each request to a model states its own timeout. */
+const askModel: Service = Object.assign(modelService.bind(undefined), { hasOwnTimeout: true as const });
+
 /** The files that a run needs besides its scenario. */
 export interface LoadedFiles {
   readonly factories: ReadonlyMap<string, AgentFactory>;
@@ -44,7 +47,7 @@ export async function loadFiles(
   const files: ManifestFile[] = [];
   const problems: Problem[] = [];
   const factories = new Map<string, AgentFactory>();
-  const services: Record<string, Service> = { [MODEL_SERVICE]: modelService };
+  const services: Record<string, Service> = { [MODEL_SERVICE]: askModel };
   for (const [index, { name: group, file, timeout }] of scenario.agents.entries()) {
     if (factories.has(file) || whyOff(scenario, group) !== undefined) continue;
     const path = resolve(dirname(scenarioFile), file);
@@ -98,7 +101,7 @@ export async function reloadFiles(
   const title = "the run cannot be made again: files that entered it have changed";
   if (problems.length > 0) throw new UserError(title, { problems });
   const factories = new Map<string, AgentFactory>();
-  const services: Record<string, Service> = { [MODEL_SERVICE]: modelService };
+  const services: Record<string, Service> = { [MODEL_SERVICE]: askModel };
   for (const file of recorded.filter(({ role }) => role === "agent")) {
     const agent = await loadAgent(file.path, scenario.agents.find((group) => group.file === file.name)?.timeout);
     if ("message" in agent) problems.push({ path: file.name, ...agent });

@@ -2,9 +2,11 @@ import { soundReply } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
 import { noteWaiting } from "../../core/phase.ts";
+import { viewOf } from "../code/kept-code.ts";
+import { isRefused } from "../watchdog/connections.ts";
 import { safepoint } from "../watchdog/watched-call.ts";
 import { PipeChannel } from "./pipe-channel.ts";
-import { GOES_ON, LOAD_MS_MAX, showPrinted } from "./python-process.ts";
+import { GOES_ON, hearPrinted, LOAD_MS_MAX } from "./python-process.ts";
 import { processFor } from "./spare-python.ts";
 import type { RunProcess } from "./spare-python.ts";
 
@@ -19,6 +21,7 @@ interface Reply {
 /** A Python process that its caller waits for. A backtest has nothing else to do, and its watchdog times the handlers. */
 export class AwaitedPython {
   readonly #process: RunProcess;
+  readonly #file: string;
   /** Replies that have come before their turn, the next one last. */
   #early: unknown[] = [];
   /** Whether it is working through several turns, and will say more without being asked. */
@@ -33,6 +36,7 @@ export class AwaitedPython {
 
   constructor(path: string) {
     this.#process = processFor(path);
+    this.#file = viewOf(path).original;
   }
 
   /** Whether it could take another request. */
@@ -99,12 +103,19 @@ export class AwaitedPython {
     return this.#early.pop() as Reply;
   }
 
+  /** The process is in the middle of a handler, and would make the next request while we report this one. */
+  #endForConnecting(): UserError {
+    this.close();
+    return new UserError("it has connected to a server");
+  }
+
   #receive(untilMs: number): string {
     while (performance.now() < untilMs) {
       safepoint();
       const message = this.#process.channel.receive();
       if (typeof message === "string") return message;
-      if (message !== undefined) showPrinted(message[0]);
+      if (message !== undefined) hearPrinted(message[0], this.#file);
+      if (isRefused()) throw this.#endForConnecting();
       noteWaiting();
     }
     throw new UserError(this.#lateText);

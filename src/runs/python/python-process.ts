@@ -7,12 +7,15 @@ import type { Readable } from "node:stream";
 import { UserError } from "../../core/errors.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
 import { LineSplitter } from "../../store/import/line-splitter.ts";
+import { noteConnection } from "../watchdog/connections.ts";
 import { viewOf } from "../code/kept-code.ts";
 
 /** How long a file may take to be imported. Libraries for machine learning need many seconds. */
 export const LOAD_MS_MAX = 120_000;
 /** Begins a reply. All other output is what the strategy has printed. */
 const MARK = "\0tradeswarm\0";
+/** Begins a line by which Python tells of a connection. See python/src/tradeswarm/strategy/connections.py. */
+const CONNECTS = "\0connects ";
 /** Follows the mark if Python goes on with its turns, so that more replies will come. */
 export const GOES_ON = "+";
 /** A wait for Python is interrupted this often, so that the watchdog can end it. */
@@ -157,6 +160,22 @@ export class PythonProcess {
     this.#isAsked = line.startsWith(GOES_ON);
     this.#listener.onReply(line);
   }
+}
+
+/**
+ * Notes a connection, or else shows the line.
+ * @param file undefined for the process of a service
+ */
+export function hearPrinted(line: string, file: string | undefined, show: (line: string) => void = showPrinted): void {
+  const at = line.indexOf(CONNECTS);
+  if (at !== 0) show(at < 0 ? line : line.slice(0, at));
+  if (at >= 0) noteConnection(line.slice(at + CONNECTS.length), file);
+}
+
+/** For an error that names a variable which is set here, and which its process has not got. Otherwise it is empty. */
+export function withheldHint(error: string, given: NodeJS.ProcessEnv): string {
+  const name = error.match(/\b[A-Z][A-Z\d]*_[A-Z\d_]+\b/g)?.find((each) => each in process.env && !(each in given));
+  return name === undefined ? "" : `. ${name} is set, but Python gets it only with TRADESWARM_PYTHON_ENV=${name}`;
 }
 
 /** Goes by the console, which a backtest silences while it runs its checks. */

@@ -3,7 +3,15 @@ import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ANSWER_MS_MAX } from "../../kernel/outside.ts";
 import type { RecallingService, Service } from "../../kernel/outside.ts";
-import { DESK_PYTHON_BYTES_MAX, LOAD_MS_MAX, pythonCommand, PythonProcess, showPrinted } from "./python-process.ts";
+import {
+  DESK_PYTHON_BYTES_MAX,
+  hearPrinted,
+  LOAD_MS_MAX,
+  pythonCommand,
+  PythonProcess,
+  showPrinted,
+} from "./python-process.ts";
+import { viewOf } from "../code/kept-code.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 
 const LOOK_MS = 50;
@@ -64,7 +72,8 @@ class TimedProcess {
 
   constructor(path: string) {
     const onReply = (line: string): void => this.#onReply?.(line);
-    const onPrint = (line: string): void => (this.#isRepeating ? undefined : showPrinted(cutForLog(line)));
+    const show = (line: string): void => (this.#isRepeating ? undefined : showPrinted(cutForLog(line)));
+    const onPrint = (line: string): void => hearPrinted(line, viewOf(path).original, show);
     this.#python = new PythonProcess(pythonCommand(path, process.env, undefined, DESK_PYTHON_BYTES_MAX), {
       onReply,
       onPrint,

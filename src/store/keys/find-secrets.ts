@@ -49,6 +49,18 @@ export function withoutSecretFields<Value>(given: Value): Value {
   return cleaned(given, "") as Value;
 }
 
+/** A copy of plain data whose texts lack all keys that are known or have the shape of one. No field loses its value by its name. */
+export function withoutSecretTexts<Value>(given: Value): Value {
+  const known = knownSecrets();
+  const cleaned = (value: unknown): unknown => {
+    if (typeof value === "string") return without(withoutSecretShapes(value), known);
+    if (Array.isArray(value)) return value.map((item) => cleaned(item));
+    if (!(value instanceof Object)) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, own]) => [without(key, known), cleaned(own)]));
+  };
+  return cleaned(given) as Value;
+}
+
 /** A finished page or JSON text without the secrets that this process was given in its environment or its arguments. */
 export function withoutKnownSecrets(text: string): string {
   return without(text, knownSecrets());

@@ -41,7 +41,7 @@ export interface CandleDeskOptions {
   readonly fundingFor?: (closesMs: readonly number[], nowMs: number) => object;
   /** How long an answer takes. */
   readonly answerMs?: number;
-  /** The same for a language model. */
+  /** The same for a language model, and for a service named `team`. */
   readonly modelMs?: () => number;
   /** Answers the questions that are not about candles. */
   readonly serve?: (request: unknown) => unknown;
@@ -116,7 +116,8 @@ agents: [${groups.join(", ")}]${instruments === undefined ? "" : `\ninstruments:
     running.kernel.questions.onAsked = ({ number, service, request }) => {
       const candles = service === CANDLE_SERVICE && this.#answer(request as CandleQuestion);
       const answer = { question: number, answer: candles || this.#options.serve?.(request) };
-      const modelMs = service === MODEL_SERVICE ? this.#options.modelMs?.() : undefined;
+      const isSlow = service === MODEL_SERVICE || service === "team";
+      const modelMs = isSlow ? this.#options.modelMs?.() : undefined;
       const dueMs = this.#nowMs + (modelMs ?? this.#options.answerMs ?? 0);
       const deliver = (): void => {
         if (this.#nowMs < dueMs) this.#due.push(deliver);

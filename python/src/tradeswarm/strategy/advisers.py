@@ -9,11 +9,13 @@ from .state import check_json
 
 
 class Advice(NamedTuple):
-    """`answer` is always within the adviser's bounds. If it is `otherwise`, `error` says why."""
+    """What an adviser or a service has answered. If `answer` is its `otherwise`, `error` says why."""
 
     question: int
     adviser: str
-    answer: dict[str, Any]
+    """The name that was asked, also if it is a service's."""
+    answer: Any
+    """That of an adviser is a dict, and always within its bounds."""
     error: str | None
     tag: str | None
 

@@ -17,6 +17,7 @@ from .events import Duration, Note, PeerMessage, Quote, Signal, duration_text, s
 from .indicators import Indicators
 from .link import Link
 from .pipe import camel, fields
+from .services import plain_json, services_of
 from .state import check_json
 from .values import (
     Amount,
@@ -82,7 +83,7 @@ class Strategy:
         """An order was accepted, changed or refused, or has ended unfilled."""
 
     def on_answer(self, advice: Advice) -> None:
-        """An adviser has answered. Each question gets one answer."""
+        """An adviser or a service has answered. Each question gets one answer."""
 
     def on_peer_message(self, message: PeerMessage) -> None:
         """Another agent has written to this one, or to one of its groups. Check the content: it may be any JSON."""
@@ -215,12 +216,22 @@ class Strategy:
         """Call `on_quote` once."""
         self._engine_link.call("request_quote", self._engine_link.name_of(market))
 
-    def ask(self, adviser: str, facts: object = None, *, tag: str | None = None) -> int:
-        """Ask one of the class's `advisers`, and return the question's number. The answer bears both that and `tag`."""
-        link = self._engine_link
-        if advisers_of(type(self)) is None:
-            raise ValueError("ask: the class has no advisers")
-        return int(link.call("ask", adviser, None if self.is_warming_up else plain_facts(facts), fields(tag=tag)))
+    def ask(
+        self, adviser: str, facts: object = None, *, tag: str | None = None, latency: Duration | None = None
+    ) -> int:
+        """Ask one of the class's `advisers` or `services`, and return the question's number at once.
+
+        The answer comes to `on_answer`, and bears that number and `tag`. In simulated time it comes after `latency`,
+        if that is given, however long it really takes.
+        """
+        advisers, services = advisers_of(type(self)), services_of(type(self))
+        if advisers is None and services is None:
+            raise ValueError("ask: the class has no advisers and no services")
+        if self.is_warming_up:
+            facts = None
+        plain = plain_json(facts, "ask: request") if adviser in (services or ()) else plain_facts(facts)
+        options = fields(tag=tag, latency=duration_text(latency, "ask: latency"))
+        return int(self._engine_link.call("ask", adviser, plain, options))
 
     def holding(self, market: Market | str) -> Holding:
         return self._engine_link.holding(self._engine_link.name_of(market))

@@ -19,6 +19,7 @@ from .base import Strategy
 from .books import Books
 from .kept_code import KeptCode
 from .pipe import fields
+from .services import services_of
 from .values import Bars
 
 BETWEEN_BARS = ("on_peer_message", "on_note", "on_signal", "on_quote", "on_timer")
@@ -103,11 +104,12 @@ def _check_class(kind: type[Strategy]) -> None:
         raise TypeError(f"books: expected settings such as {_BOOKS_EXAMPLE}, found {kind.books!r:.100}")
     if "on_book" in handlers_of(kind) and kind.books is None:
         raise TypeError(f"on_book needs order books: expected {_BOOKS_EXAMPLE} in the class, found None")
-    has_advisers = advisers_of(kind) is not None
-    if has_advisers and "on_answer" not in handlers_of(kind):
-        raise TypeError("advisers need the handler on_answer")
-    if "on_answer" in handlers_of(kind) and not has_advisers:
-        raise TypeError('on_answer needs advisers = {"risk": {"prompt": ..., "answer": ..., "otherwise": ...}}')
+    has_advisers, has_services = advisers_of(kind) is not None, services_of(kind) is not None
+    if (has_advisers or has_services) and "on_answer" not in handlers_of(kind):
+        raise TypeError(f"{'advisers' if has_advisers else 'services'} need the handler on_answer")
+    if "on_answer" in handlers_of(kind) and not (has_advisers or has_services):
+        advisers = 'advisers = {"risk": {"prompt": ..., "answer": ..., "otherwise": ...}}'
+        raise TypeError(f'on_answer needs {advisers} or services = {{"team": your_function}} in the class')
     squeezed = {name.replace("_", "") for name in _HANDLERS}
     for name, member in inspect.getmembers(kind, callable):
         if name in _FEED_HANDLERS:

@@ -10,11 +10,13 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Mapping
+from contextlib import nullcontext
 from functools import cache
 from typing import Any
 
 MARK = b"\0tradeswarm\0"
 _GOES_ON = b"+"
+_CONNECTS = b"\0connects "
 GRACE_SECONDS = 1
 _HOLD_SECONDS = 0.01
 """The engine times each handler by the wait for its reply, so a reply is held no longer than this."""
@@ -93,6 +95,12 @@ class Pipe:
                 del self._held[: len(replies)]
                 self._held_until = math.inf
                 self._write(_GOES_ON + self._encode(replies).encode())
+
+    def tell_of_connection(self, peer: str) -> None:
+        """Any thread or fork may call this: a short line is written at once, and never in the middle of a reply."""
+        is_parent = self._owner[0] == os.getpid()
+        with self._writing if is_parent else nullcontext():
+            os.write(self._replies.fileno(), _CONNECTS + peer.encode(errors="replace")[:300] + b"\n")
 
     def ask(self, reply: Mapping[str, object]) -> Any:
         return value_of(self.exchange(reply))

@@ -9,6 +9,7 @@ from typing import Any
 from ..tables.strategy import TableStrategy
 from .advisers import Advice, advisers_of
 from .base import Strategy
+from .connections import tell_of_connections
 from .desk_fields import DeskWithFields, declared_desk
 from .events import message_of, note_of, quote_of, signal_of
 from .link import Link
@@ -16,6 +17,7 @@ from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_file, set
 from .memory import limit_memory
 from .models import bound_models, declarations_of
 from .pipe import Pipe, camel
+from .services import services_of, terms_of
 from .turns import unpacked
 from .values import Bar, Fill, OrderEvent
 
@@ -29,6 +31,7 @@ def serve(path: str) -> bool:
     """Answer the engine until the run ends or the strategy fails. Return whether the engine may want another run."""
     pipe = Pipe()
     limit_memory()
+    tell_of_connections(pipe)
     try:
         load = pipe.receive()
         if load.get("cutsFiles"):
@@ -44,9 +47,15 @@ def serve(path: str) -> bool:
             handlers.remove("onBar")  # One event serves both.
         declared = declarations_of(kind, load.get("isForTraining", False))
         if advisers := advisers_of(kind):
-            # An answer comes between two bars, so such a strategy cannot run ahead.
             declared = {**declared, "advisers": advisers}
-        elif load.get("offersStretches") and set(BETWEEN_BARS).isdisjoint(handlers_of(kind)):
+        if services := services_of(kind):
+            declared = {**declared, "services": terms_of(services)}
+        # An answer comes between two bars, so a strategy that asks cannot run ahead.
+        if (
+            not (advisers or services)
+            and load.get("offersStretches")
+            and set(BETWEEN_BARS).isdisjoint(handlers_of(kind))
+        ):
             declared = {**declared, "takesStretches": True}
         columns = None
         if hasattr(kind, "_columns_table"):
@@ -150,7 +159,8 @@ def _handle(strategy: Strategy, request: Any) -> dict[str, object]:
         case "order":
             strategy.on_order(link.report(OrderEvent, event))
         case "answer":
-            strategy.on_answer(Advice._make(event.get(name) for name in Advice._fields))
+            named = event | {"adviser": event.get("adviser") or event["service"]}
+            strategy.on_answer(Advice._make(named.get(name) for name in Advice._fields))
         case "peerMessage":
             strategy.on_peer_message(message_of(event))
         case "note":

@@ -1,7 +1,9 @@
-import { INT32_MAX } from "../../../core/units.ts";
+import { parseDuration } from "../../../core/duration.ts";
+import { INT32_MAX, type Nanos } from "../../../core/units.ts";
 import type { AgentSignal } from "../../agent-desk.ts";
 import type { Bar } from "../../bar.ts";
 import { marketNamed } from "../../guard/market-of.ts";
+import { mismatch } from "../../guard/shape.ts";
 import type { Market } from "../../market.ts";
 import type { Model } from "../../models/with-models.ts";
 import type { NewOrder, RunningAgent } from "../../port.ts";
@@ -29,7 +31,12 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     setExits: (agent, symbol, exits) => agent.setExits(marketNamed("setExits", symbol, markets), exits),
     hedge: (agent, symbol, options) => agent.hedge(marketNamed("hedge", symbol, markets), options),
     target: (agent, weights, options) => agent.target(weights, options),
-    ask: (agent, adviser, facts, options) => agent.ask(adviser, facts, options),
+    ask: (agent, name, facts, { latency, ...options }: { latency?: unknown }) =>
+      agent.ask(
+        name,
+        facts,
+        latency === undefined ? options : { ...options, latencyNs: nanosOf("ask: latency", latency) },
+      ),
     book: (agent, symbol) => bookRow(agent.book(symbol)),
     holding: (agent, symbol) => holdingRow(agent, symbol),
     trades: (agent, symbol, { count }: { count?: number }) =>
@@ -110,4 +117,10 @@ export function holdingRow(agent: RunningAgent, market: Market | string): (numbe
 
 export function finite(value: number | undefined): number | null {
   return value !== undefined && Number.isFinite(value) ? value : null;
+}
+
+export function nanosOf(place: string, text: unknown): Nanos {
+  const ns = typeof text === "string" ? parseDuration(text) : undefined;
+  if (ns === undefined) throw new TypeError(place + mismatch('a duration in whole nanoseconds, such as "1.5s"', text));
+  return ns;
 }

@@ -175,7 +175,7 @@ class RemoteLife {
       return {
         ...handlers,
         onAnswer: (agent, event) => {
-          if (event.adviser !== undefined) return handlers.onAnswer?.(agent, event);
+          if ((event.adviser ?? event.service) !== undefined) return handlers.onAnswer?.(agent, event);
           if (agent.nowNs - beganNs > intervalMs * NS_PER_MILLISECOND)
             throw new RemoteFailure(`it took longer than a bar of ${intervalText(intervalMs)} to decide on one`);
           const request = proxy.proceed(agent, event.answer as Progress);

@@ -50,6 +50,8 @@ export interface Loaded {
   readonly models?: unknown;
   readonly features?: unknown;
   readonly advisers?: unknown;
+  /** The terms of each, without its function. */
+  readonly services?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly desk?: unknown;
   /** Set if `load` has offered stretches, and the other side knows them. */
   readonly takesStretches?: boolean;
@@ -112,7 +114,7 @@ export interface Remote {
   readonly service: string;
   /** Reads the models that it has declared. @throws {UserError} */
   readonly plansOf: (loaded: Loaded) => Readonly<Record<string, ModelPlan>>;
-  /** Its `bars`, with its advisers. @throws {UserError} */
+  /** Its `bars`, with its advisers and services. @throws {UserError} */
   readonly settingsOf: (loaded: Loaded) => BarSettings;
   /** Whether the agent that the factory has made last only talks. See `onlyTalks`. */
   readonly onlyTalks: () => boolean;

@@ -1,8 +1,7 @@
 // What a strategy in another process gets and sends between bars: messages, notes, signals, quotes and timers.
 // Content travels as a text of exact JSON, so that no peer can put into a request what the pipe cannot carry.
-import { parseDuration } from "../../../core/duration.ts";
 import { exactJson, parseExactJson } from "../../../core/exact-json.ts";
-import { INT32_MAX, type Nanos, NS_PER_MICROSECOND } from "../../../core/units.ts";
+import { INT32_MAX, NS_PER_MICROSECOND } from "../../../core/units.ts";
 import type { AgentSignal, NewSignal, SignalChoice } from "../../agent-desk.ts";
 import { INT32, TEXT } from "../../guard/argument-shapes.ts";
 import { INNER } from "../../guard/checked-strategy.ts";
@@ -15,7 +14,7 @@ import type { AgentHandlers, FeedOptions, Note, Quote, RunningAgent } from "../.
 import { PEER_MESSAGE_BYTES_MAX } from "../../swarm/peers/peer-codec.ts";
 import type { PeerMessage } from "../../swarm/peers/peer-port.ts";
 import { priceOf, qtyOf } from "../plain-numbers.ts";
-import { type Calls, finite } from "./remote-calls.ts";
+import { type Calls, finite, nanosOf } from "./remote-calls.ts";
 import { type Loaded, marketRow, type TalkHandler } from "./remote-protocol.ts";
 
 /** A request holds 1 MiB, and a note's text may double when it is quoted in one. */
@@ -218,12 +217,6 @@ function checkAddress(agent: RunningAgent, place: string, name: string): void {
   const groups = peers.groupNames?.() ?? [];
   const listed = groups.slice(0, GROUPS_LISTED_MAX).join(", ") + (groups.length > GROUPS_LISTED_MAX ? ", …" : "");
   throw new TypeError(place + mismatch(`an agent or a group of this run (${listed})`, name));
-}
-
-function nanosOf(place: string, text: unknown): Nanos {
-  const ns = typeof text === "string" ? parseDuration(text) : undefined;
-  if (ns === undefined) throw new TypeError(place + mismatch('a duration in whole nanoseconds, such as "1.5s"', text));
-  return ns;
 }
 
 function newSignal(market: Market, { horizon, valid, qty, limitPrice, ...view }: PlainSignal): NewSignal {

@@ -1,4 +1,5 @@
 // What every report of a run with advisers says about them, in any mode.
+import { OWN_FUNCTION } from "../../../agents/advice/own-service.ts";
 import { HALTED, NO_MODEL } from "../../../agents/advice/question.ts";
 import type { HistoryStamp } from "../../../agents/ai/history.ts";
 import { namesText } from "../../../core/names-text.ts";
@@ -14,6 +15,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   promptCut: "with a cut prompt",
   tooSlow: "late",
   refused: "refused",
+  serviceFailed: "failed",
   overBudget: "over the budget",
   halted: "during a halt",
 };
@@ -73,7 +75,7 @@ function summaryOf(name: string, group: readonly DecisionTotals[]): AdviserSumma
 export function adviserCaveats(advisers: readonly AdviserSummary[]): ReturnType<typeof modelCaveats> {
   const { stamps, findings } = modelCaveats(
     advisers.flatMap(({ model, history, costUsd }) =>
-      model === null
+      model === null || model === OWN_FUNCTION
         ? []
         : { model, isStandIn: false, ...(history && { history }), ...(costUsd === null && { isPriceUnknown: true }) },
     ),
@@ -107,14 +109,17 @@ export function advisersTable(advisers: readonly AdviserSummary[]): ReportTable 
     worstCases === 0
       ? "equal questions count once"
       : `${plural(worstCases, "request")} without a bill at the worst case`;
+  const services = advisers.filter(({ model }) => model === OWN_FUNCTION).length;
+  const hasOnlyServices = services === advisers.length;
   return {
-    title: "Advisers",
-    remark: `the cost is in the profit; ${counting}`,
+    title: hasOnlyServices ? "Services" : `Advisers${services > 0 ? " and services" : ""}`,
+    remark: hasOnlyServices ? "a stated cost is in the profit" : `the cost is in the profit; ${counting}`,
     head: ["", "model", "questions", "otherwise", "tokens", "cost"],
     rows: advisers.map(({ name, model, questions, answered, tokens, costUsd }) => [
       name,
       model ?? "none",
-      ...[questions, questions - answered, tokens].map((count) => numberText(count, 0)),
+      ...[questions, questions - answered].map((count) => numberText(count, 0)),
+      model === OWN_FUNCTION ? "unknown" : numberText(tokens, 0),
       costUsd === null ? "unknown" : `${moneyText(costUsd)} USD`,
     ]),
   };

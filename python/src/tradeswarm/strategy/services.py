@@ -1,0 +1,167 @@
+"""A strategy's own functions, which may wait and use the network. See src/runs/python/service-processes.ts."""
+
+import dataclasses
+import inspect
+import math
+import os
+import re
+import sys
+import traceback
+from collections.abc import Callable, Mapping
+from datetime import date
+from decimal import Decimal
+from enum import Enum
+from pathlib import Path
+from typing import Any
+
+from .events import Duration, duration_text
+
+_EXAMPLE = '{"team": decide} or {"team": Service(decide, otherwise="hold")}'
+_WHOLE_MAX = 2**53
+_DEPTH_MAX = 50
+_ERROR_CHARS_MAX = 1_000
+_SECRET_VARIABLE = re.compile(r"(?:KEY|SECRET|TOKEN|PASSWORD|PASSPHRASE)$", re.IGNORECASE)
+_SECRET_CHARS_MIN = 8
+_PACKAGE = Path(__file__).parent.parent
+
+
+@dataclasses.dataclass(frozen=True)
+class Service:
+    """An entry of a strategy's `services` that is more than the function alone."""
+
+    call: Callable[[Any], object]
+    """Gets the request of `self.ask`, and returns the answer. It may be an async function."""
+    _: dataclasses.KW_ONLY
+    otherwise: object = None
+    """The answer that holds if the function raises, takes too long, or returns what JSON cannot hold."""
+    timeout: Duration | None = None
+    """Such as "20m". The default is an hour."""
+    cost_usd: float | None = None
+    """What one question costs at most. It counts towards `--max-cost`, the day's budget and the profit."""
+
+
+def services_of(kind: type) -> dict[str, Service] | None:
+    """Return None unless the class's `services` is a dict with functions. The name may also mean something else."""
+    declared = getattr(kind, "services", None)
+    if not isinstance(declared, dict) or not any(
+        isinstance(each, Service) or callable(each) for each in declared.values()
+    ):
+        return None
+    services = {name: each if isinstance(each, Service) else Service(each) for name, each in declared.items()}
+    for name, service in services.items():
+        if not isinstance(name, str) or not callable(service.call):
+            raise TypeError(
+                f"services: expected functions by name, as in {_EXAMPLE}, found {name!r}: {service.call!r:.100}"
+            )
+    return services
+
+
+def terms_of(services: Mapping[str, Service]) -> dict[str, object]:
+    """Return all but the functions, as the engine reads it."""
+
+    def terms(place: str, service: Service) -> dict[str, object]:
+        stated = {"timeout": duration_text(service.timeout, f"{place}.timeout"), "costUsd": service.cost_usd}
+        otherwise = plain_json(service.otherwise, f"{place}.otherwise")
+        return {"otherwise": otherwise} | {name: value for name, value in stated.items() if value is not None}
+
+    return {name: terms(f"services.{name}", service) for name, service in services.items()}
+
+
+def plain_json(value: Any, place: str, depth: int = 0) -> object:
+    """Turn what frameworks pass around into JSON, and NaN into None. Name the place of what cannot travel."""
+    if depth > _DEPTH_MAX:
+        raise TypeError(f"{place:.100}: expected at most {_DEPTH_MAX} levels of lists and dicts, found more")
+    if isinstance(value, Enum):
+        return plain_json(value.value, place, depth + 1)
+    if value is None or isinstance(value, str):
+        return value
+    if isinstance(value, float | Decimal):
+        return float(value) if math.isfinite(value) else None
+    if isinstance(value, int):
+        if abs(value) > _WHOLE_MAX:
+            raise TypeError(f"{place}: expected a whole number up to 2**53, found a larger one; make it a text")
+        return value
+    if isinstance(value, date):
+        return value.isoformat()
+    if isinstance(value, Mapping):
+        return {str(key): plain_json(part, f"{place}.{key}", depth + 1) for key, part in value.items()}
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return plain_json(
+            {each.name: getattr(value, each.name) for each in dataclasses.fields(value)}, place, depth + 1
+        )
+    # Named tuples, pydantic's models, and NumPy's arrays and numbers.
+    for method in ("_asdict", "model_dump", "tolist"):
+        if hasattr(type(value), method):
+            return plain_json(getattr(value, method)(), place, depth + 1)
+    if isinstance(value, list | tuple):
+        return [plain_json(part, f"{place}[{at}]", depth + 1) for at, part in enumerate(value)]
+    hint = '; call its to_dict("records")' if hasattr(value, "to_dict") else ""
+    raise TypeError(f"{place}: expected JSON, found {type(value).__name__}{hint}")
+
+
+def serve_services(path: str) -> None:
+    """Answer one question after another, until the engine closes the pipe."""
+    import asyncio
+
+    from .connections import tell_of_connections
+    from .loading import load_strategy
+    from .memory import limit_memory
+    from .pipe import Pipe
+
+    pipe = Pipe()
+    limit_memory()
+    tell_of_connections(pipe)
+    question = pipe.receive()
+    try:
+        services = services_of(load_strategy(Path(path))) or {}
+    except Exception as error:
+        pipe.send({"failure": _without_secrets(_one_line(error))})
+        return
+    # An async client is tied to the loop in which it was first used.
+    with asyncio.Runner() as runner:
+        while question is not None:
+            reply: dict[str, object]
+            try:
+                answer = services[question["name"]].call(question.get("request"))
+                if inspect.isawaitable(answer):
+                    answer = runner.run(_awaited(answer))
+                reply = {"answer": plain_json(answer, "its answer")}
+            except Exception as error:
+                reply = {"error": _one_line(error)}
+            pipe.send({name: _without_secrets(value) for name, value in reply.items()})
+            question = pipe.receive()
+
+
+async def _awaited(coming: Any) -> object:
+    return await coming
+
+
+def _one_line(error: Exception) -> str:
+    """Name the innermost line of the user's own code, which a framework's traceback would bury."""
+    frames = [
+        each for each in traceback.extract_tb(error.__traceback__) if not Path(each.filename).is_relative_to(_PACKAGE)
+    ]
+    if not frames:
+        return str(error)
+    installed = [str(Path(os.__file__).parent), *(folder for folder in sys.path if folder.endswith("-packages"))]
+    own = [each for each in frames if not each.filename.startswith((*installed, "<"))] or frames
+    text = " ".join(_without_secrets(f"{type(error).__name__}: {error}").split())
+    return f"{text[:_ERROR_CHARS_MAX]} ({Path(own[-1].filename).name}, line {own[-1].lineno})"
+
+
+def _without_secrets(value: Any) -> Any:
+    """The engine does not know the keys that the function has read by itself, such as from a `.env` file."""
+    secrets = [
+        text for name, text in os.environ.items() if _SECRET_VARIABLE.search(name) and len(text) >= _SECRET_CHARS_MIN
+    ]
+
+    def cleaned(part: Any) -> Any:
+        if isinstance(part, dict):
+            return {key: cleaned(each) for key, each in part.items()}
+        if isinstance(part, list):
+            return [cleaned(each) for each in part]
+        for secret in secrets if isinstance(part, str) else ():
+            part = part.replace(secret, "[secret]")
+        return part
+
+    return cleaned(value) if secrets else value
