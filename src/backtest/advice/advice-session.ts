@@ -157,7 +157,7 @@ export function usualTokensMax(models: readonly ModelSettings[]): number {
   return models.every((model) => isPriced(model)) ? Infinity : UNPRICED_TOKENS_MAX;
 }
 
-function unusableFor(advisers: readonly NamedAdviser[]): CappedModelOptions["isUnusable"] {
+export function unusableFor(advisers: readonly NamedAdviser[]): CappedModelOptions["isUnusable"] {
   return ({ system }, { text }) =>
     advisers.some(({ adviser }) => adviser.system === system && "problem" in adviser.read(text));
 }
