@@ -11,7 +11,7 @@ const place = new Workplace();
 const TRADER = join(ROOT, "scenarios/ai/trader.yaml");
 const dataOf = (days: number): string[] => ["--data", place.write(`${days}/COIN.csv`, csvOf(walk(3, days)))];
 
-/** A model that buys a little when `buys` says so, with other words each time. Each answer costs 0.002 USD. */
+/** A model that buys a little when `buys` says so, with other words each time. */
 async function traderThat(buys: (model: string) => boolean, runs: string, days: number) {
   const { url, received } = await modelServer(({ body }, index) => {
     const reason = `Thought ${index}.`;
@@ -25,10 +25,15 @@ async function traderThat(buys: (model: string) => boolean, runs: string, days: 
       return chatCompletion("tool_calls", { tool_calls: [call] });
     return says({ observation: "", reason, expectations: [] });
   });
+  return { received, command: commandFor(url, runs, days) };
+}
+
+/** Each answer costs 0.002 USD. */
+function commandFor(url: string, runs: string, days: number): string[] {
   const prices = { outputTokensMax: 100, usdPerMillionTokens: { input: 1, output: 10 } };
   const model = JSON.stringify({ provider: "compatible", name: "paid", baseUrl: url, probe: false, ...prices });
   const settings = ["--set", `model=${model}`, "--set", "lessons.enabled=false"];
-  return { received, command: ["backtest", TRADER, ...dataOf(days), "--runs", runs, ...settings] };
+  return ["backtest", TRADER, ...dataOf(days), "--runs", runs, ...settings];
 }
 
 test("a trader that flips a coin agrees half of the time, a constant rival always, and neither is better", async () => {
@@ -72,6 +77,20 @@ test("a trader's runs share one cap, and each answer is paid once", async () => 
     "2",
   );
   expect(standIn["repeat"]).toMatchObject({ agreement: null, sentence: expect.stringContaining("stand-in") as string });
+});
+
+test("--no-cache asks a trader's model again where it failed before a stop, and nowhere else", async () => {
+  const { url, received } = await modelServer((_, index) =>
+    index === 2 ? says('{"observation":') : says({ observation: "", reason: "Waiting.", expectations: [] }),
+  );
+  const command = [...commandFor(url, "anew", 60), "--max-cost", "0.04"];
+  expect((await place.run(...command)).code).toBe(3);
+  const atCap = received.length;
+  expect((await place.run(...command)).code).toBe(3);
+  expect(received).toHaveLength(atCap);
+  const result = await place.json(...command, "--max-cost", "1", "--no-cache");
+  expect(received[atCap].body).toEqual(received[2].body);
+  expect(result).toMatchObject({ model: { lastFailure: null } });
 });
 
 test("the text, the report and the stored result tell of a strategy's runs", async () => {

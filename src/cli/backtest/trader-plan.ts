@@ -36,6 +36,7 @@ export interface TraderFlags extends AdviceFlags, BacktestFlags {
   readonly against?: readonly string[];
   readonly anonymise?: boolean;
   readonly repeat?: number;
+  readonly cache?: boolean;
 }
 
 export interface Entrant {
@@ -61,6 +62,8 @@ export interface TraderPlan {
   readonly paysAdvisers?: boolean;
   /** How often each entrant is run. It is 1 without `--repeat`. */
   readonly runs: number;
+  /** Of `--no-cache`: whether services, and the questions that failed in a stopped command, are asked again. */
+  readonly asksAnew: boolean;
   readonly usdMax: number;
   readonly tokensMax: number;
 }
@@ -86,7 +89,15 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
   const entrants = read.map((own) =>
     entrantOf({ ...own, longOnly: first.longOnly, leftOut: first.leftOut }, { inputs, settings, flags }),
   );
-  return { sources, inputs, settings, entrants, runs: flags.repeat ?? 1, ...capsOf(entrants, flags) };
+  return {
+    sources,
+    inputs,
+    settings,
+    entrants,
+    runs: flags.repeat ?? 1,
+    asksAnew: flags.cache === false,
+    ...capsOf(entrants, flags),
+  };
 }
 
 export function capsOf(entrants: readonly Entrant[], flags: TraderFlags): Pick<TraderPlan, "usdMax" | "tokensMax"> {

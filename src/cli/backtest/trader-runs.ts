@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
+import { isUnusableReply } from "../../agents/ai/unusable-reply.ts";
 import { UserError } from "../../core/errors.ts";
 import { checkCostConfirmed, connectedPeerOf } from "../../backtest/model-calls/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
@@ -11,6 +12,7 @@ import { ModelStop } from "../../backtest/model-calls/model-stop.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
 import type { TraderRun } from "../../backtest/trader/run-trader.ts";
 import { failedDecisions, modelFindings } from "../../backtest/trader/trader-report.ts";
+import { unusableFor } from "../../backtest/advice/advice-session.ts";
 import { advisersOf, servicesOf } from "../../backtest/advice/advised.ts";
 import { ChoiceLog } from "../../backtest/repeat/choice-log.ts";
 import { type Roll, rollOf, withDice } from "../../backtest/repeat/with-dice.ts";
@@ -77,15 +79,22 @@ export class TraderRuns {
       this.#bar.clear();
       terminal.log(text);
     };
-    const { usdMax, tokensMax } = plan;
-    this.#model = new CappedModel({ cacheFile, usdMax, tokensMax, signal: this.#interrupt.signal, log: this.#log });
-    const { inputs, settings, sources } = plan;
+    const { inputs, settings, sources, usdMax, tokensMax, asksAnew } = plan;
+    this.#model = new CappedModel({
+      cacheFile,
+      usdMax,
+      tokensMax,
+      signal: this.#interrupt.signal,
+      log: this.#log,
+      isUnusable: unusableFor(advisersOf(inputs.agent)),
+      isUnwanted: asksAnew ? (request, answer) => "failure" in answer || isUnusableReply(request, answer) : undefined,
+    });
     if (settings.traders !== undefined && servicesOf(inputs.agent).length > 0)
       this.#services = new KeptServices({
         file: resolve(sources.agent),
         inputs,
         model: this.#model,
-        asksAnew: false,
+        asksAnew,
         log: this.#log,
       });
   }

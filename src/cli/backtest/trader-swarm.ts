@@ -56,6 +56,7 @@ export async function planSwarmTraders(file: string, flags: TraderFlags): Promis
     entrants: [joined(inputs.name, entrants)],
     paysAdvisers: models.length > 0,
     runs: flags.repeat ?? 1,
+    asksAnew: flags.cache === false,
     usdMax,
     tokensMax: flags.maxTokens ?? Math.min(tokensMax, usualTokensMax(models)),
   };
