@@ -39,6 +39,7 @@ export interface AdvicePort {
 
 /** What `agent.ask` needs of a strategy's advisers. */
 export interface AdvisersLayer {
+  readonly hasServices: boolean;
   /** Whether the file has an adviser or a service of that name. */
   has(name: string): boolean;
   /** For any other name. @throws {TypeError} unless it may be that of another file's service */

@@ -82,6 +82,10 @@ export class StrategyAdvisers implements AdvisersLayer {
         );
   }
 
+  get hasServices(): boolean {
+    return this.#services.size > 0;
+  }
+
   has(name: string): boolean {
     return this.#named(name) !== undefined;
   }

@@ -98,7 +98,7 @@ export async function backtestCommand(
     const settled = { ...request.settingsFor(loaded), marketModel };
     const unadvised = { file, inputs: loaded, settings: settled };
     await using paying = new AsyncDisposableStack();
-    const advice = paying.use(await openAdvisers(unadvised, { ...options, asksAnew: options.cache === false }, bar));
+    const advice = paying.use(await openAdvisers(unadvised, options, bar));
     const { inputs, settings } = advice ?? unadvised;
     const show = (share: number, text: string): void => bar.update(share, text);
     if (options.repeat !== undefined && options.queueUrl !== undefined)

@@ -20,7 +20,7 @@ export function addLuckFlags(command: Command, subject: string): Command {
 }
 
 export function confirmCostOption(): Option {
-  return new Option(CONFIRM_COST, "allow many runs of a strategy that calls a paid model or another service");
+  return new Option(CONFIRM_COST, "allow many runs of a strategy that asks a paid model or connects to a server");
 }
 
 export function historyCount(text: string): number {

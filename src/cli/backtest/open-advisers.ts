@@ -10,7 +10,7 @@ import { type AdviceFlags, adviceRequestOf } from "./advice-flags.ts";
 interface Flags extends AdviceFlags {
   readonly against?: readonly string[] | undefined;
   readonly queueUrl?: string | undefined;
-  readonly asksAnew?: boolean | undefined;
+  readonly cache?: boolean | undefined;
   readonly runs: string;
   readonly quiet?: boolean;
 }
@@ -31,7 +31,7 @@ export function openAdvisers(
     bar.clear();
     terminal.log(text);
   };
-  const request = { ...adviceRequestOf(flags), against: flags.against, asksAnew: flags.asksAnew };
+  const request = { ...adviceRequestOf(flags), against: flags.against, asksAnew: flags.cache === false };
   return openAdvice({ ...job, request, runs: flags.runs, log, ...patientInterrupt() });
 }
 

@@ -59,7 +59,10 @@ const SHARED_OPTIONS = {
   luck: { flags: "--luck <count>", help: "number of randomised histories for the luck test" },
   holdOut: { flags: "--hold-out <share>", help: "share of the data to hold out for the test" },
   noCheck: { flags: "--no-check", help: "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars" },
-  noCache: { flags: "--no-cache", help: "repeat runs that are already in the cache" },
+  noCache: {
+    flags: "--no-cache",
+    help: "repeat the runs, and the questions to services, that are already in the cache",
+  },
   anonymise: {
     flags: "--anonymise",
     help: "compare the AI trader with a copy that sees disguised names, dates and prices",

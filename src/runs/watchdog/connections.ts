@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
 import { ExitCode } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { runningOwner } from "./watched-call.ts";
+import { runningOwner, setOwner } from "./watched-call.ts";
 
 /** A command that starts many `run`s sets this to the option by which the user could let them connect. */
 export const UNCONFIRMED_VARIABLE = "TRADESWARM_UNCONFIRMED_COST";
@@ -31,6 +31,8 @@ export function noteConnection(peer: string, file?: string): void {
   const option = process.env[UNCONFIRMED_VARIABLE];
   if (option === undefined) return;
   process.stderr.write(`${refusalText(shown, option)}\n`);
+  // An exit from within a strategy's code would only set that strategy aside.
+  setOwner(undefined);
   process.exit(ExitCode.usage);
 }
 
