@@ -109,6 +109,18 @@ test("other words for the same decision agree, from advisers and from services",
   }
 });
 
+test("a service remembers nothing of an earlier run", async () => {
+  const strategy = fileOf(
+    `let asked = 0;
+    export const bars = {};
+    export const services = { team: async () => ++asked };
+    export default () => ({ onBar: (agent) => void agent.ask("team", {}), onAnswer() {} });`,
+    "remembers.ts",
+  );
+  const { repeat } = await backtest({ strategy, data: { ACMEUSD: walk(3, 6) }, check: false, repeat: 2 });
+  expect(repeat?.sentence).toContain("the same answers word for word");
+});
+
 test("advisers that answer in free text alone are judged by the orders", async () => {
   const flip = coin();
   const { model } = await servedModel(() => says({ view: flip() === 1 ? "Buy it." : "Wait." }));

@@ -31,8 +31,11 @@ export interface ServiceAnswer {
   readonly tookNs: Nanos;
 }
 
-/** Answers the questions to a command's services, from its one cache and under its one cap. */
-export type AskService = (question: ServiceQuestion) => Promise<ServiceAnswer>;
+/**
+ * Answers the questions to a command's services, from its one cache and under its one cap.
+ * @param ofRun the run's own services, to be called in place of the command's
+ */
+export type AskService = (question: ServiceQuestion, ofRun?: Outside) => Promise<ServiceAnswer>;
 
 /** Who answers for all runs of a command. */
 export interface Askers {
@@ -89,13 +92,15 @@ export function serviceAsker(
   { askService, repeat }: Pick<Askers, "askService"> & { readonly repeat?: number | undefined },
 ): (question: BarQuestion) => Promise<RecordedAnswer> {
   const counts = new Map<string, number>();
+  // A further run of `--repeat` must not meet services that remember the end of the first.
+  const ofRun = repeat === undefined ? undefined : outside;
   return async (question) => {
     const { service, request, own, askedNs, key = keyOf(question) } = question;
     const count = counts.get(`${key} ${own?.marketMs}`) ?? 0;
     counts.set(`${key} ${own?.marketMs}`, count + 1);
     const { content, tookNs } = await (askService === undefined || own === undefined
       ? callService(outside, question)
-      : askService({ service, request, own, count, repeat }));
+      : askService({ service, request, own, count, repeat }, ofRun));
     return { key, askedNs, latencyNs: question.latencyNs ?? tookNs, content };
   };
 }

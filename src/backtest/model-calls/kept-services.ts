@@ -62,18 +62,23 @@ export class KeptServices implements AsyncDisposable {
   }
 
   /** @throws {ModelStop} at the cap, and at an interrupt */
-  readonly ask: AskService = (question) => {
+  readonly ask: AskService = (question, outside = this.#outside) => {
     const { service: address, request, own, count, repeat } = question;
     const kept = this.#services.get(`${address} ${own.name}`);
-    if (kept === undefined) return callService(this.#outside, question);
+    if (kept === undefined) return callService(outside, question);
     const identity = [kept.codeHash, own.name, request ?? null, own.marketMs, count, repeat ?? null];
     const key = `service ${hash("sha256", exactJson(identity), "base64url")}`;
-    const answer = this.#answers.get(key) ?? this.#findOrBuy(key, kept, question);
+    const answer = this.#answers.get(key) ?? this.#findOrBuy(key, kept, question, outside);
     this.#answers.set(key, answer);
     return answer;
   };
 
-  async #findOrBuy(key: string, { service }: KeptService, question: ServiceQuestion): Promise<ServiceAnswer> {
+  async #findOrBuy(
+    key: string,
+    { service }: KeptService,
+    question: ServiceQuestion,
+    outside: Outside,
+  ): Promise<ServiceAnswer> {
     const { model, asksAnew, log } = this.#parts;
     const microUsd = service.costMicroUsd ?? 0;
     const cache = await model.cache();
@@ -92,7 +97,7 @@ export class KeptServices implements AsyncDisposable {
           `waiting for ${service.name} since ${timeText(waitedMs)}; its timeout is ${formatDuration(service.timeoutNs)}`,
         );
       }, STILL_WAITING_MS);
-      const answer = await callService(this.#outside, question);
+      const answer = await callService(outside, question);
       this.#counts.asked++;
       this.#counts.microUsd += microUsd;
       if (answer.content.error === undefined) cache.keep(key, answer);
