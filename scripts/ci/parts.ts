@@ -110,7 +110,15 @@ export const PARTS: readonly Part[] = [
     name: "languages",
     tier: "full",
     runs: [".ts", ".py"],
-    own: ["python/src", "src/cli/notebook", "src/runs/python", "src/agents/strategy/remote", "test/python"],
+    own: [
+      "python/src",
+      "src/cli/notebook",
+      "src/runs/python",
+      "src/agents/strategy/remote",
+      "test/python",
+      "docs/ai/own-agents.md",
+      "examples/strategies/team.py",
+    ],
   },
   {
     name: "guide",

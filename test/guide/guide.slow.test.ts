@@ -11,12 +11,14 @@ const DESK_TRADES = /trades, epoch \d/;
 const ADDRESS = /(?:127\.0\.0\.1|localhost):\d+/;
 /** Every backtest on these pages must trade. */
 const TRADING_PAGES = ["backtesting/backtests", "strategies/bars"];
+/** The index lists these under its reference, but they are followed step by step too. */
+const FURTHER_PAGES = ["ai/own-agents"];
 const ENDED_BY_CTRL_C = [0, 130, "SIGINT"];
 
 const home = new Workplace();
 const world = await openOfflineWorld(home);
 
-test.each(guidePages())("the commands of %s work, and print what it shows", async (page) => {
+test.each([...guidePages(), ...FURTHER_PAGES])("the commands of %s work, and print what it shows", async (page) => {
   const terminal = new Terminal(home, world.env);
   onTestFinished(() => terminal.close());
   /** The commands that go on until Ctrl-C. A desk is known by its file, so that its next start ends it. */

@@ -137,6 +137,20 @@ export const TEMPLATES: readonly Template[] = [
     hasAdvisers: true,
   },
   {
+    row: "Team of agents",
+    kind: "strategy",
+    from: "team",
+    files: ["team.ts", "team.py"],
+    legs: 1,
+    onData: BITCOIN,
+    vary: "stop=1%,10%",
+    // One close has no fall, so the script buys at once.
+    inMarket: "--set look=1",
+    simulated: "--interval 10m --duration 2h",
+    exchanges: ["local"],
+    hasBars: true,
+  },
+  {
     row: "AI trader",
     kind: "trader",
     files: ["mine.yaml"],

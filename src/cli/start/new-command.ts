@@ -39,7 +39,7 @@ export function newStrategyCommand(path: string, from?: string, extension: "ts" 
   const example = join(import.meta.dirname, `../../../examples/strategies/${template}.${extension}`);
   if (!existsSync(example))
     throw new UserError(
-      `--from: expected dip_table, rotation_table, dip, rotation, carry, ladder, hedged-maker or headlines in Python, found ${template}`,
+      `--from: expected dip_table, rotation_table, dip, rotation, carry, ladder, hedged-maker, headlines or team in Python, found ${template}`,
     );
   const source = boundedFile(example, BytesMax.note).toString();
   const [setting = "", sign = ""] = /interval(: |=)"\w+"/.exec(source) ?? [];
@@ -66,6 +66,8 @@ export function newStrategyCommand(path: string, from?: string, extension: "ts" 
 function noteOn(template: string): string {
   if (template === "ai")
     return "\nIt asks a model for one word at each bar. For an AI trader with tools: tradeswarm new trader NAME";
+  if (template === "team")
+    return "\nA script plays its roles, and no model decides, until you add --set model=NAME. Your own agents go into decide.";
   if (!isTableTemplate(template)) return "";
   const need = runsInPython(FINDS_PANDAS) ? "" : "\nIt needs Python with pandas: pip install pandas";
   return `${need}\nIt is a table of decisions. For handlers, which also see the account: --from ${template.replace("_table", "")}`;

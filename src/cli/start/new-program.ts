@@ -32,7 +32,7 @@ export function addNewCommand(command: Command, exitWith: (code: number) => void
     )
     .option(
       "--python",
-      "write it in Python: as a table for pandas, or with handlers from dip, rotation, carry, ladder, hedged-maker or headlines",
+      "write it in Python: as a table for pandas, or with handlers from dip, rotation, carry, ladder, hedged-maker, headlines or team",
     )
     .action(async (what: string, name: string, { from, python }: { from?: string; python?: true }) => {
       const extension = python || name.endsWith(".py") || isTableTemplate(from) ? "py" : "ts";

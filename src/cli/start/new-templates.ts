@@ -17,6 +17,7 @@ export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   headlines: ["BTCUSDT"],
   "tuned-maker": ["BTCUSDT"],
   debate: ["BTCUSDT"],
+  team: ["BTCUSDT"],
 };
 
 /** A table is a function on a pandas frame, so it exists only in Python. */
