@@ -192,9 +192,10 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
     fields: {
       question: "The number that `ask` returned.",
       answer: "What the service returned: any JSON value. An adviser's answer is always within its bounds.",
-      error: "Why there is no answer, or why an adviser's is `otherwise`.",
+      error: "Why there is no answer, or why it is `otherwise`.",
       adviser: "The adviser's name.",
-      tag: "The `tag` of a question to an adviser.",
+      service: "The service's name, if a strategy has asked one of its own file.",
+      tag: "The `tag` of the question.",
     },
   },
   onInput: {

@@ -67,7 +67,9 @@ export class Outside {
         const closing = this.#closing.signal;
         const signal = AbortSignal.any(known.hasOwnTimeout ? [closing] : [closing, AbortSignal.timeout(ANSWER_MS_MAX)]);
         // A service that changed the actor's own object would make the replay differ.
-        const answer = await untilAborted(known(structuredClone(request), signal), signal);
+        const coming = known(structuredClone(request), signal);
+        using ending = endOf(signal);
+        const answer = await Promise.race([coming, ending.promise]);
         const problem = structuredProblem(content(answer));
         found = problem === undefined ? content(answer) : failed(`the answer of ${service} cannot be used: ${problem}`);
       }
@@ -96,15 +98,11 @@ export class Outside {
   }
 }
 
-/** A desk runs for months, so no listener may outlast its question. */
-async function untilAborted(coming: unknown, signal: AbortSignal): Promise<unknown> {
+/** Fails once the signal ends. A desk runs for months, so no listener may outlast its question. */
+function endOf(signal: AbortSignal): Disposable & { readonly promise: Promise<never> } {
   const { promise, reject } = Promise.withResolvers<never>();
   const fail = (): void => reject(signal.reason instanceof Error ? signal.reason : new Error(String(signal.reason)));
   if (signal.aborted) fail();
   signal.addEventListener("abort", fail);
-  try {
-    return await Promise.race([coming, promise]);
-  } finally {
-    signal.removeEventListener("abort", fail);
-  }
+  return { promise, [Symbol.dispose]: () => signal.removeEventListener("abort", fail) };
 }

@@ -7,6 +7,8 @@ import { DurableMap } from "../store/durable-map.ts";
 const TOOL_HASHES = new WeakMap<object, string>();
 /** Begins the key of a failure that a stopped command has left for the one that goes on. */
 const LEFT = "left ";
+/** Begins the key of an unusable reply after which the same conversation had a usable one. */
+const MENDED = "mended ";
 
 /**
  * Paid answers by their keys. Each is on disk before it is used, so a killed run that starts over pays for none again.
@@ -36,9 +38,10 @@ export class AnswerCache {
     this.#stored.set(key, answer);
   }
 
-  /** A failure of this command, or of a stopped one that it continues. */
+  /** A failure of this command, of a stopped one that it continues, or one that was mended. */
   findFailure(key: string): unknown {
-    if (this.#failures.has(key)) return this.#failures.get(key);
+    const known = this.#failures.get(key) ?? this.#stored.get(MENDED + key);
+    if (known !== undefined) return known;
     const left = this.#stored.get(LEFT + key) ?? undefined;
     if (left === undefined) return undefined;
     this.#failures.set(key, left);
@@ -51,15 +54,22 @@ export class AnswerCache {
     this.#failures.set(key, failure);
   }
 
+  /** Keeps a failure of this command for good, so that the answers after it stay of use. */
+  keepMended(key: string): void {
+    const failure = this.#failures.get(key);
+    if (failure !== undefined && this.#stored.get(MENDED + key) !== failure) this.#stored.set(MENDED + key, failure);
+  }
+
   /**
    * For a command that stops halfway. Each request of an AI trader depends on all answers before it, so the command that goes
    * on could use none of those after a failure that it asked again.
    */
   leaveFailures(keys: Iterable<string>): void {
     this.#takenOver.length = 0;
-    for (const key of keys)
-      if (this.#stored.get(LEFT + key) !== this.#failures.get(key))
-        this.#stored.set(LEFT + key, this.#failures.get(key));
+    for (const key of keys) {
+      const failure = this.#failures.get(key);
+      if (failure !== undefined && this.#stored.get(LEFT + key) !== failure) this.#stored.set(LEFT + key, failure);
+    }
   }
 
   /** Once a command buys something, it has got further than the one that it continues. */

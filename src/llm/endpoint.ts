@@ -122,7 +122,10 @@ export function httpFailure(model: ModelSettings, { status, headers, detail, isC
   if (status === 401 || status === 403 || (status === 400 && /API key/i.test(detail)))
     return failed("wrongKey", `the key was refused: check ${endpointOf(model).keyVariable ?? "model.keyVariable"}`);
   if (status === 404)
-    return failed("unknownModel", `the server knows no model ${model.name}: check model.name and model.baseUrl`);
+    return failed(
+      "unknownModel",
+      `the server knows no model ${model.name}: check model.name, and model.baseUrl, which mostly ends in /v1`,
+    );
   if (status === 402 || (status === 429 && isCap) || SPENDING_CAP.test(detail))
     return failed("spendingCap", "the provider's spending cap is reached");
   if (status === 429) return failed("rateLimited", "the provider's rate limit is reached");

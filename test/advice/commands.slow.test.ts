@@ -295,7 +295,7 @@ test.each([
   ],
   [
     "sweep sized.ts --data ACMEUSD.csv --vary size=1,2 --queue redis://127.0.0.1:9",
-    "--queue: advisers share one cache",
+    "--queue: advisers and paid services share one cache",
   ],
   ["backtest plain.ts --data ACMEUSD.csv --model m", "--model needs a strategy with advisers"],
   ["run plain.ts --model m", "--model needs a strategy with advisers"],

@@ -1,3 +1,4 @@
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { defineAgent, type OwnHandlers } from "../../src/agents/define-agent.ts";
 import type { Answer } from "../../src/agents/port.ts";
@@ -10,7 +11,7 @@ import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { apiError } from "../ai/model-server.ts";
 import { type ProviderName, strictServer } from "../ai/strict-server.ts";
 import { fileOf } from "../data/files.ts";
-import { advised, MODEL, RISK, says, servedModel, walk } from "./advised.ts";
+import { advised, csvOf, MODEL, RISK, says, servedModel, walk } from "./advised.ts";
 
 /** It holds the share that the adviser names. */
 const follower = (told: Answer[] = []) =>
@@ -263,4 +264,19 @@ test("an adviser's own model takes neither another model's price nor another ser
     name: "small",
     outputTokensMax: 4_096,
   });
+});
+
+test("a second run asks again just the questions that had no usable answer", async () => {
+  const bad = [says({ share: 7 }), says("Buy!")];
+  const { model, received } = await servedModel((_, index) => bad.at(index) ?? says({ share: 1 }));
+  const strategy = fileOf(
+    `export const advisers = { risk: ${JSON.stringify(RISK)} };
+    export default () => ({ onBar: (agent, { closeMs }) => void agent.ask("risk", { closeMs }), onAnswer() {} });`,
+    "again.ts",
+  );
+  const options = { strategy, model, data: [fileOf(csvOf(walk(1, 6)), "ACMEUSD.csv")], check: false };
+  const runs = join(dirname(strategy), "runs");
+  expect((await backtest({ ...options, runs })).advisers).toMatchObject([{ questions: 5, answered: 3 }]);
+  expect((await backtest({ ...options, runs })).advisers).toMatchObject([{ questions: 5, answered: 5 }]);
+  expect(received).toHaveLength(7);
 });

@@ -74,6 +74,14 @@ test.each([
   expect(repeat?.agreement).toBeCloseTo(0.5, 0.7);
 });
 
+test("runs whose service always answers the opposite never agree, although their positions never meet", async () => {
+  let asked = 0;
+  const { model } = await modelThat(() => asked++ % 2);
+  const strategy = withService("opposite", model.baseUrl, "agent.target({ [market.symbol]: 0.9 * share });");
+  const { repeat } = await backtest({ strategy, data: { ACMEUSD: walk(3, 12) }, check: false, repeat: 2 });
+  expect(repeat).toMatchObject({ compared: 11, agreement: 0 });
+});
+
 test("an exit and a small sale that rebalances are different decisions", async () => {
   let asked = 0;
   // Both runs buy at each even question. At each odd one, the first run sells all, and the second a little.
@@ -84,7 +92,7 @@ test("an exit and a small sale that rebalances are different decisions", async (
   const act = "agent.target({ [market.symbol]: 0.9 * share }, { tolerance: 0 });";
   const strategy = withService("trims", model.baseUrl, act);
   const { repeat } = await backtest({ strategy, data: { ACMEUSD: walk(3, 11) }, check: false, repeat: 2 });
-  expect(repeat).toMatchObject({ compared: 6, agreement: 1 / 6 });
+  expect(repeat).toMatchObject({ compared: 10, agreement: 0.5 });
 });
 
 test("questions that fail in both runs add no agreement", async () => {

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 
 import type { ModelRequest } from "../../src/agents/ai/model-protocol.ts";
 import type { ModelSettings } from "../../src/agents/ai/settings.ts";
-import { AnswerCache } from "../../src/llm/answer-cache.ts";
+import { AnswerCache, requestKeyOf } from "../../src/llm/answer-cache.ts";
 import { modelService } from "../../src/llm/model-service.ts";
 import { probeModel } from "../../src/llm/probe.ts";
 import { apiError, modelServer } from "./model-server.ts";
@@ -145,21 +145,22 @@ test.each<[ProviderName, string, object]>([
   expect((await fly(model)).decisions).toMatchObject([{ status: "concluded", requests: [{ failure, tokens: 0 }, {}] }]);
 });
 
-test("the cache keeps paid answers around a torn line, and no outage", async () => {
+test("the cache keeps paid answers around a torn line", async () => {
   const folder = mkdtempSync(join(tmpdir(), "answers-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const path = join(folder, "answers.jsonl");
   let asked = 0;
-  const { model } = await strictServer("deepseek", () => (asked++ === 0 ? apiError(503) : `answer ${asked}`));
+  const { model } = await strictServer("deepseek", () => `answer ${++asked}`);
   const ask = async (request: ModelRequest) => {
     const cache = await AnswerCache.open(path);
-    return cache.get(request) ?? cache.keep(request, await modelService(request, signal));
+    const key = requestKeyOf(request);
+    if (cache.find(key) === undefined) cache.keep(key, await modelService(request, signal));
+    return cache.find(key);
   };
-  expect(await ask(question(model))).toHaveProperty("failure.kind", "unavailable");
   await ask(question(model));
   appendFileSync(path, '\n["torn');
   await ask(question(model, "And?"));
-  expect(await ask({ ...question(model), timeoutMs: 1 })).toHaveProperty("reply.text", "answer 2");
-  expect(await ask(question(model, "And?"))).toHaveProperty("reply.text", "answer 3");
-  expect(await ask(question({ ...model, effort: "low" }))).toHaveProperty("reply.text", "answer 4");
+  expect(await ask({ ...question(model), timeoutMs: 1 })).toHaveProperty("reply.text", "answer 1");
+  expect(await ask(question(model, "And?"))).toHaveProperty("reply.text", "answer 2");
+  expect(await ask(question({ ...model, effort: "low" }))).toHaveProperty("reply.text", "answer 3");
 });

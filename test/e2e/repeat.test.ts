@@ -116,3 +116,19 @@ test("the text, the report and the stored result tell of a strategy's runs", asy
   expect((await place.run("replay", "told/latest")).stdout).toMatch(/^equal/);
   expect((await place.run(...command, "--repeat", "1")).stderr).toContain("a whole number of runs from 2 to 100");
 });
+
+test("a second run asks again what has failed, and not what the model has mended itself", async () => {
+  let isBroken = true;
+  const { url, received } = await modelServer(({ body }) =>
+    isBroken || body.messages.length === 2
+      ? says('<tool_call>{"name": "Buy"}</tool_call>')
+      : says({ observation: "", reason: "Waiting.", expectations: [] }),
+  );
+  const command = commandFor(url, "mended", 60);
+  expect((await place.run(...command)).code).not.toBe(0);
+  isBroken = false;
+  expect(await place.json(...command)).toMatchObject({ model: { lastFailure: null } });
+  const paid = received.length;
+  await place.json(...command);
+  expect(received).toHaveLength(paid);
+});

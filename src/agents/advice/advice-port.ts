@@ -3,7 +3,6 @@ import type { History } from "../ai/history.ts";
 import type { Bill } from "../ai/model-budget.ts";
 import type { ModelSettings } from "../ai/settings.ts";
 import type { DecisionEvent, ModelStanding } from "../decision-event.ts";
-import type { Answer } from "../port.ts";
 import type { AdviceSettings } from "./adviser.ts";
 import type { ModelLine, Payer } from "./model-line.ts";
 import type { LoadedService } from "./own-service.ts";
@@ -27,7 +26,7 @@ export interface AdvicePort {
   after(delayNs: Nanos, run: () => void): void;
   record(event: DecisionEvent): void;
   /** It calls back even if the agent has failed meanwhile, so that the cost is settled. */
-  askService(service: LoadedService, terms: Terms, done: (sent: Pick<Answer, "answer" | "error">) => void): void;
+  askService(service: LoadedService, terms: Terms, done: Parameters<Payer["send"]>[2]): void;
   /** Why no further question to a service can leave now; undefined if one can. */
   serviceRefusal?(): Failure | undefined;
   /** Counts a request in the totals until it is settled, since a desk pays for one that its end cuts off. @returns what undoes that */

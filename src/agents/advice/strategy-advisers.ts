@@ -14,7 +14,7 @@ import { checkPayable } from "./check-payable.ts";
 import { consult } from "./consult.ts";
 import { budgetShareOf } from "./model-line.ts";
 import { FIRST_NUMBER, OpenQuestions } from "./open-questions.ts";
-import { callService, serviceRequestOf, shownValues } from "./own-service.ts";
+import { callService, serviceRequestOf, shownValues } from "./call-service.ts";
 import type { Answerer, Failure, Outcome, Question, Round, Terms } from "./question.ts";
 import { BAR_IS_OVER, factsText, HALTED, isOfModel, isService, NO_MODEL, RESTARTED, WARMING_UP } from "./question.ts";
 

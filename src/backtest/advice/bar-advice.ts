@@ -78,7 +78,7 @@ export class BarAdvice {
           askedNs: nowNs(),
           latencyNs,
         };
-        mail.post(question, host.noteTurn(done));
+        mail.post(question, host.noteTurn(request, done));
       },
     };
   }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { FAILURES, NO_USAGE } from "../../agents/ai/model-protocol.ts";
+import { FAILURES } from "../../agents/ai/model-protocol.ts";
 import type { ModelAnswer, ModelReply, ModelRequest, TokenUsage } from "../../agents/ai/model-protocol.ts";
 import { knownCostMicroUsd, tokensOf, worstUsage } from "../../agents/ai/prices.ts";
 import { isUnusableReply } from "../../agents/ai/unusable-reply.ts";
@@ -36,8 +36,8 @@ export interface CappedModelOptions {
   /** Stops the run before its next paid request. */
   readonly signal: AbortSignal;
   readonly log: (text: string) => void;
-  /** Whether an answer of an earlier command is to be bought again. */
-  readonly isUnwanted?: ((request: ModelRequest, answer: ModelAnswer) => boolean) | undefined;
+  /** Whether the failures that a stopped command has left are asked again. */
+  readonly asksAnew?: boolean | undefined;
   /** Whether a reply is a failure by what only its asker knows, such as an adviser's bounds. */
   readonly isUnusable?: ((request: ModelRequest, reply: ModelReply) => boolean) | undefined;
   /** Called as a request leaves. What it returns is called once the answer is on disk. */
@@ -58,8 +58,8 @@ export class CappedModel {
   readonly #waiting: (() => void)[] = [];
   /** Advisers' questions that are being bought. */
   readonly #buying = new Map<string, Promise<ModelAnswer>>();
-  /** The keys of the traders' failures that this command has met. */
-  readonly #failuresOnPath = new Set<string>();
+  /** By key: the conversation of each failure that this command's traders have met. */
+  readonly #failuresOnPath = new Map<string, string>();
   #hasUsableAnswer = false;
   /** The stated costs of services, cached or not. */
   #serviceMicroUsd = 0;
@@ -86,9 +86,22 @@ export class CappedModel {
   async answer(request: ModelRequest, repeat?: number): Promise<ModelAnswer> {
     if (request.model.provider === "standIn") return modelService(request, NEVER);
     const answer = (await this.known(request, repeat)) ?? (await this.#buyAndKeep(request, "trader", repeat));
-    if (this.#isFailed(request, answer)) this.#failuresOnPath.add(requestKeyOf(request, repeat));
-    else this.#hasUsableAnswer = true;
+    if (this.#isFailed(request, answer))
+      this.#failuresOnPath.set(requestKeyOf(request, repeat), conversationOf(request, repeat));
+    else this.#onUsable(request, repeat);
     return answer;
+  }
+
+  /** A slip that the model has mended when it was told of it belongs to a decision that succeeded. */
+  #onUsable(request: ModelRequest, repeat: number | undefined): void {
+    this.#hasUsableAnswer = true;
+    if (this.#failuresOnPath.size === 0 || request.messages.length === 1) return;
+    const conversation = conversationOf(request, repeat);
+    for (const [key, ofFailure] of this.#failuresOnPath) {
+      if (ofFailure !== conversation) continue;
+      this.#opened?.keepMended(key);
+      this.#failuresOnPath.delete(key);
+    }
   }
 
   /** For advisers, of which many may ask at a time. They need no tools. @throws {ModelStop} */
@@ -139,7 +152,7 @@ export class CappedModel {
     const isSound = stored !== undefined && (this.#counted.has(stored) || !this.#isFailed(request, stored));
     const known = isSound ? stored : (cache.findFailure(key) as ModelAnswer | undefined);
     if (known === undefined || this.#counted.has(known)) return known;
-    if (this.#options.isUnwanted?.(request, known) === true) return undefined;
+    if (!isSound && this.#options.asksAnew === true) return undefined;
     this.#count(this.cached, request.model, known.usage ?? worstUsage(request));
     this.#counted.add(known);
     return known;
@@ -202,11 +215,8 @@ export class CappedModel {
         this.#warnings.add(kind);
         return answer;
       }
-      // The cache keeps only failures that took tokens.
       if (kind === "refused" || (kind === "brokenAnswer" && (answer.usage !== null || retries === RETRIES_MAX)))
-        return tokensOf(answer.usage ?? NO_USAGE) > 0
-          ? answer
-          : { ...answer, usage: answer.usage ? { ...NO_USAGE, input: 1 } : worst };
+        return { ...answer, usage: answer.usage ?? worst };
       if (FAILURES[kind] === "lasting" || retries === RETRIES_MAX)
         throw this.#stopWith(
           `${problem}; the same command goes on from here`,
@@ -259,7 +269,7 @@ export class CappedModel {
 
   #stopWith(message: string, exitCode: ExitCode): ModelStop {
     // A model that has never answered is broken, and its user starts over once it is mended.
-    if (this.#hasUsableAnswer) this.#opened?.leaveFailures(this.#failuresOnPath);
+    if (this.#hasUsableAnswer) this.#opened?.leaveFailures(this.#failuresOnPath.keys());
     return (this.#stop ??= new ModelStop(message, { exitCode }));
   }
 
@@ -270,4 +280,9 @@ export class CappedModel {
     sum.microUsd += microUsd ?? 0;
     sum.tokens += tokensOf(usage);
   }
+}
+
+/** Equal for all requests of one decision. */
+function conversationOf(request: ModelRequest, repeat: number | undefined): string {
+  return requestKeyOf({ ...request, messages: request.messages.slice(0, 1) }, repeat);
 }

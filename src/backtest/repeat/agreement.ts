@@ -35,7 +35,7 @@ function* compareAdvice(one: ChoiceLog, other: ChoiceLog): Iterable<boolean> {
   }
 }
 
-/** A run that is long and one that is flat face different questions, so their orders are not compared. */
+/** A run that is long and one that is flat need different orders for the same decision, so there only answers are compared. */
 function* compareTurns(
   one: ChoiceLog,
   other: ChoiceLog,
@@ -49,6 +49,8 @@ function* compareTurns(
     if (symbols === undefined && traded.size === 0) yield true;
     for (const symbol of symbols ?? [])
       if (sideHeld(ours, symbol) === sideHeld(theirs, symbol)) yield haveAlikeOrders(ours, theirs, symbol);
+      else if (ours.verdicts.length > 0 && ours.requests.join() === theirs.requests.join())
+        yield ours.verdicts.join() === theirs.verdicts.join();
   }
 }
 

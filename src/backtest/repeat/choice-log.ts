@@ -2,6 +2,8 @@
 import type { AnswerValues } from "../../agents/advice/adviser.ts";
 import type { DecisionEvent } from "../../agents/decision-event.ts";
 import type { OrderRequest } from "../../agents/order-request.ts";
+import type { Answer } from "../../agents/port.ts";
+import { exactJson } from "../../core/exact-json.ts";
 import { Side } from "../../model/side.ts";
 import type { NamedAdviser } from "../advice/advised.ts";
 
@@ -21,6 +23,9 @@ export interface Turn {
   /** By symbol: the sizes of its orders, summed for each side. */
   readonly orders: Map<string, Record<"buy" | "sell", number>>;
   hasFailed: boolean;
+  /** Of a service: its requests and its answers, as JSON. The answers lack their free text. */
+  readonly requests: string[];
+  readonly verdicts: string[];
 }
 
 interface ChosenOrder {
@@ -55,9 +60,25 @@ export class ChoiceLog {
   /** An agent asks a service, or an AI trader asks its model. */
   onAsk(agent: string, timeMs: number, positions: Turn["positions"]): void {
     const key = `${agent} ${timeMs}`;
-    const turn = this.turns.get(key) ?? { agent, timeMs, positions, orders: new Map(), hasFailed: false };
+    const turn = this.turns.get(key) ?? {
+      agent,
+      timeMs,
+      positions,
+      orders: new Map(),
+      hasFailed: false,
+      requests: [],
+      verdicts: [],
+    };
     this.turns.set(key, turn);
     this.#latestTurns.set(agent, turn);
+  }
+
+  /** A service has answered a question of the agent's latest turn. */
+  onServiceAnswer(agent: string, request: unknown, { answer, error }: Answer): void {
+    if (error !== undefined) this.onFailure(agent);
+    const turn = this.#latestTurns.get(agent);
+    turn?.requests.push(exactJson(request ?? null));
+    turn?.verdicts.push(...decidingValuesOf(answer));
   }
 
   /** The agent's latest question has had no usable answer. */
@@ -108,6 +129,13 @@ export class ChoiceLog {
 function decidingFieldsOf(answerSchema: NamedAdviser["adviser"]["answerSchema"]): string[] {
   const fields = answerSchema["properties"] as Readonly<Record<string, { readonly type: string }>>;
   return Object.keys(fields).filter((name) => fields[name].type !== "string" || "enum" in fields[name]);
+}
+
+/** The numbers, truth values and single words of an answer that has no schema. */
+function decidingValuesOf(answer: unknown): string[] {
+  if (typeof answer === "object" && answer !== null) return Object.values(answer).flatMap(decidingValuesOf);
+  const isText = typeof answer === "string" && !/^\S+$/.test(answer.trim());
+  return isText || answer === undefined ? [] : [exactJson(answer)];
 }
 
 function fieldsText(answer: AnswerValues, names: ReadonlySet<string>): string {

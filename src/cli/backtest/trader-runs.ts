@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
-import { isUnusableReply } from "../../agents/ai/unusable-reply.ts";
 import { UserError } from "../../core/errors.ts";
 import { checkCostConfirmed, connectedPeerOf } from "../../backtest/model-calls/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
@@ -87,7 +86,7 @@ export class TraderRuns {
       signal: this.#interrupt.signal,
       log: this.#log,
       isUnusable: unusableFor(advisersOf(inputs.agent)),
-      isUnwanted: asksAnew ? (request, answer) => "failure" in answer || isUnusableReply(request, answer) : undefined,
+      asksAnew,
     });
     if (settings.traders !== undefined && servicesOf(inputs.agent).length > 0)
       this.#services = new KeptServices({
