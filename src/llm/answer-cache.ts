@@ -33,9 +33,9 @@ export class AnswerCache {
     return this.#stored.get(key);
   }
 
-  keep(key: string, answer: unknown): void {
+  keep(key: string, answer: unknown, options?: { readonly flush: boolean }): void {
     this.#withdrawTakenOver();
-    this.#stored.set(key, answer);
+    this.#stored.set(key, answer, options);
   }
 
   /** A failure of this command, of a stopped one that it continues, or one that was mended. */

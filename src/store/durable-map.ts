@@ -41,10 +41,11 @@ export class DurableMap<Value> {
     return this.#entries.get(key);
   }
 
-  set(key: string, value: Value): void {
+  /** @param flush false for an entry that a power cut may take, although a kill cannot */
+  set(key: string, value: Value, { flush = true } = {}): void {
     if (this.size === 0) mkdirSync(dirname(this.#path), { recursive: true });
     // The line before may be torn.
-    appendFileSync(this.#path, `\n${JSON.stringify([key, value])}`, { flush: true });
+    appendFileSync(this.#path, `\n${JSON.stringify([key, value])}`, { flush });
     if (this.size === 0) syncName(this.#path);
     this.#entries.set(key, value);
   }

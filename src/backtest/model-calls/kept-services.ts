@@ -14,6 +14,8 @@ import { type AskService, callService, type ServiceAnswer, type ServiceQuestion 
 import type { CappedModel } from "./capped-model.ts";
 
 const STILL_WAITING_MS = 60_000;
+/** No model answers sooner. To wait for the disk would take a quicker service longer than to ask it again. */
+const WORTH_A_FLUSH_NS = 10 * NS_PER_MILLISECOND;
 
 interface Parts {
   /** The strategy or the swarm. */
@@ -100,7 +102,8 @@ export class KeptServices implements AsyncDisposable {
       const answer = await callService(outside, question);
       this.#counts.asked++;
       this.#counts.microUsd += microUsd;
-      if (answer.content.error === undefined) cache.keep(key, answer);
+      const flush = microUsd > 0 || answer.tookNs >= WORTH_A_FLUSH_NS;
+      if (answer.content.error === undefined) cache.keep(key, answer, { flush });
       else this.#counts.failed++;
       return answer;
     });

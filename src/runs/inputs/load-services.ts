@@ -7,7 +7,7 @@ import { didYouMean } from "../../core/suggestion.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE } from "../../core/units.ts";
 import { type Service, ServiceFailure, type Services } from "../../kernel/outside.ts";
 import { structuredProblem } from "../../model/structured.ts";
-import { withoutSecretTexts } from "../../store/keys/find-secrets.ts";
+import { withoutSecretFields, withoutSecretTexts } from "../../store/keys/find-secrets.ts";
 
 const FIELDS = ["call", "otherwise", "timeout", "costUsd"];
 const USUAL_TIMEOUT_NS = 60 * NS_PER_MINUTE;
@@ -92,7 +92,7 @@ export async function callInTime(
   try {
     answer = await Promise.race([late.promise, call(AbortSignal.any([ending.signal, ofRun]))]);
   } catch (error) {
-    throw new ServiceFailure(withoutSecretTexts(`${name} failed: ${errorMessage(error)}`));
+    throw new ServiceFailure(withoutSecretFields(`${name} failed: ${errorMessage(error)}`));
   } finally {
     clearTimeout(timer);
     ofRun.removeEventListener("abort", onRunEnd);

@@ -23,6 +23,9 @@ const SECRET_FIELD = new RegExp(`${NAME}$`, "i");
 const SECRET_VARIABLE = /(?:^|_)(?:\w*KEY|SECRET|TOKEN|PASS(?:WORD|WD|PHRASE)?|MNEMONIC|(?:WEB)?HOOK(?:_URL)?)$/i;
 /** A shorter text may stand anywhere by chance. */
 const SECRET_CHARS_MIN = 8;
+/** To search the environment takes longer than a quick service takes to answer, so a search holds this long. */
+const RECENT_MS = 100;
+let recent = { known: [] as readonly string[], untilMs: -Infinity };
 
 /** Whether source code or a file of settings has a secret written into it. */
 export function hasSecret(text: string, { isYaml }: { readonly isYaml: boolean }): boolean {
@@ -51,7 +54,8 @@ export function withoutSecretFields<Value>(given: Value): Value {
 
 /** A copy of plain data whose texts lack all keys that are known or have the shape of one. No field loses its value by its name. */
 export function withoutSecretTexts<Value>(given: Value): Value {
-  const known = knownSecrets();
+  if (performance.now() > recent.untilMs) recent = { known: knownSecrets(), untilMs: performance.now() + RECENT_MS };
+  const { known } = recent;
   const cleaned = (value: unknown): unknown => {
     if (typeof value === "string") return without(withoutSecretShapes(value), known);
     if (Array.isArray(value)) return value.map((item) => cleaned(item));
