@@ -1,6 +1,7 @@
 // The template `team` with a model that is greedy or talks nonsense.
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { apiError, modelServer } from "../ai/model-server.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { type Asked, teamModel } from "./team-model.ts";
 
@@ -45,5 +46,14 @@ describe.each(["team.ts", "team.py"])("%s", (file) => {
     ]);
     expect(result).toMatchObject({ orders: 0, advisers: [{ questions: 5, answered: 0 }] });
     expect((await place.run("decisions", "runs/latest", "--failed")).stdout).toContain("moon!");
+  });
+
+  test("a server's reason for refusing reaches the result", async () => {
+    const place = new Workplace({ within });
+    const { url } = await modelServer(() => apiError(404, "no such model"));
+    Object.assign(place.env, { OPENAI_BASE_URL: url, OPENAI_API_KEY: "plain-model-key" });
+    await place.run("new", "strategy", file, "--from", "team");
+    const { advisers } = await place.json("backtest", file, ...FIVE_QUESTIONS, "--set", "model=typo");
+    expect(JSON.stringify(advisers)).toMatch(/HTTP 404.*no such model/);
   });
 });
