@@ -82,3 +82,14 @@ test("only its own timeout ends a function, and aborts its signal", async ({ onT
   expect(await coming).toEqual({ question: 1, error: "team failed: no answer within 3h, which is its timeout" });
   expect(signal?.aborted).toBe(true);
 });
+
+test("a strategy that asks again at each answer, from its start on, follows a feed without end", () => {
+  const create = defineAgent(() => ({
+    onStart: (agent) => void agent.ask("team", "next"),
+    onAnswer: (agent) => void agent.ask("team", "next"),
+  }));
+  const advisers = { byName: new Map(), services: load(call).declared };
+  const { rig, requests } = deskOf(onBarsOf(create, { warmUp: 8, advisers }), { serve: () => 1, modelMs: () => 100 });
+  expect(failuresOf(rig.runTo(8))).toEqual([]);
+  expect(requests.length).toBeGreaterThan(200);
+});

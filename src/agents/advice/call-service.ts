@@ -10,6 +10,14 @@ import { shortfallOf } from "./model-line.ts";
 import type { LoadedService } from "./own-service.ts";
 import type { Outcome, Terms } from "./question.ts";
 
+const SERVICE_FAILED = "serviceFailed";
+
+/** Whether an outcome has come from the function itself, and so has taken time. */
+export function hasCalledService(outcome: Outcome | undefined): boolean {
+  if (outcome === undefined) return false;
+  return "returned" in outcome || ("failure" in outcome && outcome.failure.kind === SERVICE_FAILED);
+}
+
 /** A copy, since the question leaves only once its handler has returned. @throws {TypeError} */
 export function serviceRequestOf(request: unknown): Pick<Terms, "facts" | "request"> {
   const problem = structuredProblem({ request });
@@ -41,7 +49,7 @@ export function callService({ service, terms, port, record, done }: ServiceCall)
     release?.();
     if (isPaid) payer.settle(expense, expense);
     const outcome: Outcome =
-      error === undefined ? { returned: answer } : { failure: { kind: "serviceFailed", message: error } };
+      error === undefined ? { returned: answer } : { failure: { kind: SERVICE_FAILED, message: error } };
     record.onServiceAnswer({ decision: terms.decision, adviser: service.name }, outcome, bill, port.nowNs() - askedNs);
     done(outcome);
   });

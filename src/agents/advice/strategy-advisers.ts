@@ -14,7 +14,7 @@ import { checkPayable } from "./check-payable.ts";
 import { consult } from "./consult.ts";
 import { budgetShareOf } from "./model-line.ts";
 import { FIRST_NUMBER, OpenQuestions } from "./open-questions.ts";
-import { callService, serviceRequestOf, shownValues } from "./call-service.ts";
+import { callService, hasCalledService, serviceRequestOf, shownValues } from "./call-service.ts";
 import type { Answerer, Failure, Outcome, Question, Round, Terms } from "./question.ts";
 import { BAR_IS_OVER, factsText, HALTED, isOfModel, isService, NO_MODEL, RESTARTED, WARMING_UP } from "./question.ts";
 
@@ -108,16 +108,22 @@ export class StrategyAdvisers implements AdvisersLayer {
     assert(adviser !== undefined, "other names are not the strategy's own");
     if (!this.#life.hasOnAnswer && !isService(adviser))
       throw new TypeError(`ask: the answer of ${name} needs a handler onAnswer`);
-    const depth = this.#answering === undefined ? 0 : this.#answering.question.depth + 1;
+    const earlier = this.#answering?.question;
+    const depth = earlier === undefined || hasCalledService(earlier.outcome) ? 0 : earlier.depth + 1;
     if (depth >= DEPTH_MAX)
       throw new RangeError(`ask: ${DEPTH_MAX} answers in a row have each led to a new question: wait for the next bar`);
     const number = this.questions.nextNumber();
-    const isOff = this.#life.agent.layer?.isWarmingUp === true;
+    const isOff = this.#life.agent.layer?.isWarmingUp === true && (!isService(adviser) || this.#isOnPastBar());
     const terms = isOff ? undefined : this.#termsOf(adviser, number, facts, latencyNs);
     const question = { number, adviser, tag, depth, terms, outcome: isOff ? OF_WARM_UP : undefined };
     this.questions.add(question);
     this.#unsent.push(question);
     return number;
+  }
+
+  /** While orders are off: whether the running handler goes back to a bar. Others, such as `onStart`, are of the present. */
+  #isOnPastBar(): boolean {
+    return this.#life.handler().closeMs !== undefined || this.#answering?.question.outcome === OF_WARM_UP;
   }
 
   #termsOf(adviser: Answerer, number: number, facts: unknown, latencyNs: Nanos | undefined): Terms {
