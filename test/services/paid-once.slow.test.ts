@@ -99,6 +99,7 @@ class Faulty(Strategy):
     expect.stringMatching(/KeyError.*only with TRADESWARM_PYTHON_ENV=EXCHANGE_SECRET -> wait/),
     expect.stringContaining("fine -> {'day': 7"),
   ]);
+  expect(stderr).toContain("warning: team failed: ValueError");
   expect(stdout.replaceAll(/\s+/g, " ")).toContain("5 of 7 questions to team got otherwise");
   for (const name of ["model-answers.jsonl", "latest/backtest.json", "latest/decisions.jsonl"])
     expect(readFileSync(place.file(`runs/${name}`), "utf8")).not.toMatch(/plain-\w+-key|of-a-dot/);

@@ -24,7 +24,7 @@ import { KeptServices } from "../model-calls/kept-services.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { Interruption } from "../engine/interruption.ts";
 import type { BacktestSettings } from "../settings.ts";
-import { type AdviceRequest, advisersOf, type NamedAdviser, type NamedService, servicesOf } from "./advised.ts";
+import { type AdviceRequest, advisersOf, type NamedAdviser, servicesOf } from "./advised.ts";
 import { compareWithFixed } from "./against.ts";
 import { type FixedAnswers, fixedAnswersOf } from "./fixed-answers.ts";
 
@@ -91,7 +91,9 @@ export class AdviceSession implements AsyncDisposable {
     };
     this.settings = { ...job.settings, advice };
     if (models.length > 0) log(capText(models, usdMax, tokensMax));
-    for (const line of serviceTerms(services, usdMax, request)) log(line);
+    for (const { service } of request.maxCost === undefined ? [] : services)
+      if (service.costMicroUsd === undefined)
+        log(`warning: --max-cost does not count the service ${service.name}, which states no cost`);
   }
 
   /** Takes the steps of the run that is reported. */
@@ -160,18 +162,6 @@ export function usualTokensMax(models: readonly ModelSettings[]): number {
 export function unusableFor(advisers: readonly NamedAdviser[]): CappedModelOptions["isUnusable"] {
   return ({ system }, { text }) =>
     advisers.some(({ adviser }) => adviser.system === system && "problem" in adviser.read(text));
-}
-
-/** What the cap does and does not cover. */
-function serviceTerms(services: readonly NamedService[], usdMax: number, { maxCost }: AdviceRequest): string[] {
-  return services.flatMap(({ service: { name, costMicroUsd } }) => {
-    if (costMicroUsd === undefined)
-      return maxCost === undefined
-        ? []
-        : `warning: --max-cost does not count the service ${name}, which states no cost`;
-    if (costMicroUsd === 0) return [];
-    return `Each question to ${name} counts as ${costMicroUsd / 1e6} USD, up to a cap of ${moneyText(usdMax)} USD (--max-cost)`;
-  });
 }
 
 function capText(models: readonly ModelSettings[], usdMax: number, tokensMax: number): string {

@@ -74,17 +74,20 @@ const FLAGS = {
   maxTokens: "--max-tokens",
   against: "--against",
 } as const;
+const STATE_COST = ". A service counts once it states its cost (costUsd, or cost_usd in Python)";
+const OF_SERVICES: Partial<Record<keyof typeof FLAGS, string>> = {
+  model: ". A service chooses its own model, as by --set model=NAME in the template team",
+  modelBudget: STATE_COST,
+  maxCost: STATE_COST,
+};
 
 /** @throws {UserError} if there is an option for advisers, although a strategy has none */
 export function refuseAdviceOptions(name: string, request: Partial<Record<keyof typeof FLAGS, unknown>>): void {
   const given = (Object.keys(FLAGS) as (keyof typeof FLAGS)[]).find((option) => request[option] !== undefined);
   if (given === undefined) return;
-  if (given === "maxCost" || given === "modelBudget")
-    throw new UserError(
-      `${FLAGS[given]} needs ${given === "maxCost" ? "a scenario with an AI trader, or " : ""}a strategy with advisers, and ${name} has none. A service counts once it states its cost (costUsd, or cost_usd in Python)`,
-    );
   const orTrader = given.startsWith("model") ? "" : "a scenario with an AI trader, or ";
-  throw new UserError(`${FLAGS[given]} needs ${orTrader}a strategy with advisers, and ${name} has none`);
+  const hint = OF_SERVICES[given] ?? "";
+  throw new UserError(`${FLAGS[given]} needs ${orTrader}a strategy with advisers, and ${name} has none${hint}`);
 }
 
 /** The same for a strategy that has only services. Of the options, only those for money can hold. @throws {UserError} */

@@ -76,6 +76,10 @@ export class CappedModel {
     this.#options = options;
   }
 
+  get usdMax(): number {
+    return this.#options.usdMax;
+  }
+
   get spending(): string {
     const text = ({ requests, microUsd, tokens }: typeof this.paid, noun: string): string =>
       `${plural(requests, noun)} (${this.#isPriceUnknown ? plural(tokens, "token") : `${moneyText(microUsd / 1e6)} USD`})`;

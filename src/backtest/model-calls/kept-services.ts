@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import { formatDuration } from "../../core/duration.ts";
 import { exactJson } from "../../core/exact-json.ts";
+import { printable } from "../../core/printable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { Outside } from "../../kernel/outside.ts";
 import { hashSource } from "../../runs/code/source-files.ts";
@@ -40,6 +41,7 @@ export class KeptServices implements AsyncDisposable {
   readonly #services = new Map<string, KeptService>();
   /** All of this command, by key. Only these hold failures, so that the next command asks again. */
   readonly #answers = new Map<string, Promise<ServiceAnswer>>();
+  readonly #said = new Set<string>();
   readonly #counts = { asked: 0, failed: 0, cached: 0, microUsd: 0 };
 
   constructor(parts: Parts) {
@@ -90,6 +92,11 @@ export class KeptServices implements AsyncDisposable {
       model.countCachedService(microUsd);
       return known;
     }
+    if (microUsd > 0)
+      this.#sayOnce(
+        `cost ${service.name}`,
+        `Each question to ${service.name} counts as ${microUsd / 1e6} USD, up to a cap of ${moneyText(model.usdMax)} USD (--max-cost)`,
+      );
     return model.payService(microUsd, async () => {
       let waitedMs = 0;
       const timeText = (ms: number): string => formatDuration(ms * NS_PER_MILLISECOND);
@@ -103,10 +110,22 @@ export class KeptServices implements AsyncDisposable {
       this.#counts.asked++;
       this.#counts.microUsd += microUsd;
       const flush = microUsd > 0 || answer.tookNs >= WORTH_A_FLUSH_NS;
-      if (answer.content.error === undefined) cache.keep(key, answer, { flush });
-      else this.#counts.failed++;
+      const { error } = answer.content;
+      if (error === undefined) cache.keep(key, answer, { flush });
+      else {
+        this.#counts.failed++;
+        this.#sayOnce(
+          `failure ${service.name}`,
+          `warning: ${printable(error)}. The run goes on, and counts such failures`,
+        );
+      }
       return answer;
     });
+  }
+
+  #sayOnce(subject: string, text: string): void {
+    if (!this.#said.has(subject)) this.#parts.log(text);
+    this.#said.add(subject);
   }
 
   /** Waits until the answers that are being paid for are on disk. */
