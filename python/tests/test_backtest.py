@@ -11,7 +11,7 @@ import pandas as pd
 import pytest
 from notebook_parts import in_cell
 
-from tradeswarm import EngineError, Model, Service, backtest, engine_command
+from tradeswarm import EngineError, Model, Service, backtest, engine_command, sweep
 
 CLOSES = np.round(100 * np.exp(np.random.default_rng(1).normal(0, 0.01, 60).cumsum()), 2)
 CANDLES = pd.DataFrame(
@@ -121,11 +121,29 @@ def test_a_class_that_connects_is_not_run_again_under_the_default_limits() -> No
     assert "would call 127.0.0.1:9 again" in " ".join(result.findings["sentence"])
 
 
-def test_a_class_takes_its_service_from_the_cell_along() -> None:
-    body = """
- services = {"team": Service(lambda close: {"share": int(close) % 2}, otherwise={"share": 0})}
+def test_a_service_of_a_cell_is_asked_again_only_if_what_it_uses_has_changed(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.syspath_prepend(Path.cwd())
+    Path("my_team.py").write_text("SHARE = 1")
+
+    def crew(words: set[str], size: float = 0.5) -> Any:
+        body = f"""
+ def decide(close): import my_team; return {{"share": my_team.SHARE * len(WORDS) / 2}}
+ services = {{"team": Service(decide)}}
+ def __init__(self, n=1): pass
  def on_bar(self, bar): self.ask("team", bar.close)
- def on_answer(self, advice): self.target({"DATA": 0.5 * advice.answer["share"]})"""
-    result = backtest(in_cell(body, Service=Service), CANDLES, check=False, timeout="10m")
-    assert result.summary["advisers"][0]["answered"] == len(CANDLES) - 1
-    assert len(result.fills) > 0
+ def on_answer(self, advice): self.target({{"DATA": {size} * advice.answer["share"]}})"""
+        return in_cell(body, Service=Service, WORDS=words)
+
+    def new_questions(strategy: Any) -> int:
+        assert len(backtest(strategy, CANDLES[:5], check=False, timeout="10m").fills) > 0
+        return int(capsys.readouterr().err.partition("services: ")[2].split()[0])
+
+    assert new_questions(crew({"a", "b"})) == 4
+    assert new_questions(crew({"b", "a"}, size=0.4)) == 0
+    sweep(crew({"a", "b"}), CANDLES[:5], vary={"n": [1, 2]}, timeout="10m")
+    assert "services: 0 new questions" in capsys.readouterr().err
+    assert new_questions(crew({"a", "c"})) == 4
+    Path("my_team.py").write_text("SHARE = 0.5")
+    assert new_questions(crew({"a", "c"})) == 4

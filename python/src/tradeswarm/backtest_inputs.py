@@ -16,6 +16,7 @@ from types import CodeType, FunctionType, ModuleType
 
 import cloudpickle
 
+from .services_hash import services_hash
 from .storage import store
 from .strategy.base import Strategy
 from .strategy.models import Model, models_of
@@ -66,6 +67,8 @@ def strategy_path(strategy: StrategySource, folder: Path, *, has_models: bool = 
         folders=[str(Path(each).absolute()) for each in sys.path],
         pickled=pickled.relative_to(folder).as_posix(),
     )
+    if (of_services := services_hash(strategy)) is not None:
+        loader += f"strategy._services_hash = {of_services!r}\n"
     if has_models and (models := _stored_models(strategy, folder)):
         loader += f"from tradeswarm import Model\nstrategy.models = {models!r}\n"
     return store(folder, f"{strategy.__name__}.py", loader.encode())
@@ -90,7 +93,7 @@ def _stored_models(strategy: type[Strategy], folder: Path) -> dict[str, Model]:
 
 
 def _pickled(strategy: type[Strategy]) -> tuple[bytes, list[str]]:
-    """Also names the packages that it uses, by which the engine knows a strategy that may pay for each run."""
+    """Also names the packages that it uses, which the engine imports ahead."""
     sources: dict[str, list[str]] = {}
     modules: set[str] = set()
 

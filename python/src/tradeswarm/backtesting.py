@@ -28,6 +28,7 @@ from .results import (
 from .spelling import with_python_names, with_python_options
 from .storage import inputs_folder
 from .strategy.pipe import plain
+from .strategy.services import services_of
 from .strategy.state import check_json
 
 __all__ = ["BacktestResult", "SweepResult", "TrainingResult", "backtest", "sweep", "train"]
@@ -111,6 +112,7 @@ def sweep(
         else:
             # The engine splits the list at its commas before it reads each value as JSON.
             axes[name] = ",".join(json.dumps(value).replace(",", r"\u002c") for value in values)
+    classes = [each for each in _listed(strategy) if isinstance(each, type)]
     own = {
         "data": data,
         "from": start,
@@ -118,8 +120,9 @@ def sweep(
         "runs": Path(runs).absolute(),
         "vary": axes,
         "walk_forward": ":".join(map(str, walk_forward)) if isinstance(walk_forward, tuple | list) else walk_forward,
-        # The cache would miss an edit of a module that a pickled class refers to.
-        "cache": not any(isinstance(each, type) for each in _listed(strategy)),
+        # The cache of runs would miss an edit of a module that a pickled class refers to. A sweep with services
+        # uses only that of their answers, which would be paid for again.
+        "cache": not classes or any(services_of(each) for each in classes),
     }
     settings = _settings(fixed, options.pop("set", None))
     summary = _run("sweep", strategy, {"weight": weights, **own, **options, "set": settings}, runs)

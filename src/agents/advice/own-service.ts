@@ -23,6 +23,8 @@ export interface LoadedService {
   readonly timeoutNs: number;
   /** Undefined if it has not been stated. */
   readonly costMicroUsd: number | undefined;
+  /** Set for a notebook's class, whose file says nothing about the code of its services. */
+  readonly codeHash?: string;
 }
 
 /** What goes to an address that several services share. */

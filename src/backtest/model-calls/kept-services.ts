@@ -50,7 +50,7 @@ export class KeptServices implements AsyncDisposable {
     this.#outside = new Outside(inputs.services);
     for (const { member, service } of servicesOf(inputs.agent)) {
       const ownFile = swarmOf(inputs.agent)?.swarm.members.find(({ name }) => name === member)?.file ?? file;
-      const codeHash = hash("sha256", modulesOf(ownFile).map(hashSource).join(" "));
+      const codeHash = service.codeHash ?? hash("sha256", modulesOf(ownFile).map(hashSource).join(" "));
       const address = member === undefined ? service.address : serviceOfMember(member, service.address);
       this.#services.set(`${address} ${service.name}`, { member, service, codeHash });
     }

@@ -2,6 +2,7 @@ import type { AdviceJob, AdviceSession } from "../../backtest/advice/advice-sess
 import { advisersOf, pricedServicesOf } from "../../backtest/advice/advised.ts";
 import { openAdvice } from "../../backtest/advice/open-advice.ts";
 import { UserError } from "../../core/errors.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";
@@ -32,11 +33,11 @@ export function openAdvisers(
     terminal.log(text);
   };
   const request = { ...adviceRequestOf(flags), against: flags.against, asksAnew: flags.cache === false };
-  return openAdvice({ ...job, request, runs: flags.runs, log, ...patientInterrupt() });
+  return openAdvice({ ...job, request, runs: flags.runs, log, ...patientInterrupt(log) });
 }
 
 /** While answers are being paid for, Ctrl-C waits for them. At other times it ends the command as always. */
-function patientInterrupt(): Pick<AdviceJob, "signal" | "onBuying"> {
+function patientInterrupt(log: (text: string) => void): Pick<AdviceJob, "signal" | "onBuying"> {
   const interrupted = new AbortController();
   let listening: ReturnType<typeof onInterrupt> | undefined;
   let buying = 0;
@@ -46,7 +47,12 @@ function patientInterrupt(): Pick<AdviceJob, "signal" | "onBuying"> {
   const onBuying = (): (() => void) => {
     if (buying++ > 0) return onKept;
     listening = onInterrupt();
-    listening.signal.addEventListener("abort", () => interrupted.abort());
+    listening.signal.addEventListener("abort", () => {
+      log(
+        `waiting for ${plural(buying, "answer")} that you pay for, to keep ${buying === 1 ? "it" : "them"}: Ctrl-C again ends the command at once`,
+      );
+      interrupted.abort();
+    });
     return onKept;
   };
   return { signal: interrupted.signal, onBuying };

@@ -48,7 +48,7 @@ export function loadScriptServices(exported: unknown, watched: (call: Service) =
 
 /** @throws {UserError} */
 export function loadService(name: string, terms: Readonly<Record<string, unknown>>, address: string): LoadedService {
-  const { otherwise, timeout, costUsd } = terms;
+  const { otherwise, timeout, costUsd, codeHash } = terms;
   const problem = structuredProblem({ otherwise });
   if (problem !== undefined) throw new UserError(`services.${name}: ${problem}`);
   const timeoutNs = timeout === undefined ? USUAL_TIMEOUT_NS : timeoutNsOf(timeout);
@@ -61,7 +61,7 @@ export function loadService(name: string, terms: Readonly<Record<string, unknown
       `services.${name}: expected its cost as dollars for one question, such as 0.3, found ${JSON.stringify(costUsd)}`,
     );
   const costMicroUsd = costUsd === undefined ? undefined : Math.round(costUsd * 1e6);
-  return { name, address, otherwise, timeoutNs, costMicroUsd };
+  return { name, address, otherwise, timeoutNs, costMicroUsd, ...(typeof codeHash === "string" && { codeHash }) };
 }
 
 function timeoutNsOf(given: unknown): number {

@@ -49,7 +49,7 @@ def serve(path: str) -> bool:
         if advisers := advisers_of(kind):
             declared = {**declared, "advisers": advisers}
         if services := services_of(kind):
-            declared = {**declared, "services": terms_of(services)}
+            declared = {**declared, "services": terms_of(services, vars(kind).get("_services_hash"))}
         # An answer comes between two bars, so a strategy that asks cannot run ahead.
         if (
             not (advisers or services)

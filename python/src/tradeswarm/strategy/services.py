@@ -56,11 +56,15 @@ def services_of(kind: type) -> dict[str, Service] | None:
     return services
 
 
-def terms_of(services: Mapping[str, Service]) -> dict[str, object]:
-    """Return all but the functions, as the engine reads it."""
+def terms_of(services: Mapping[str, Service], code_hash: str | None) -> dict[str, object]:
+    """Return all but the functions, as the engine reads it. Only a notebook's class has a `code_hash`."""
 
     def terms(place: str, service: Service) -> dict[str, object]:
-        stated = {"timeout": duration_text(service.timeout, f"{place}.timeout"), "costUsd": service.cost_usd}
+        stated = {
+            "timeout": duration_text(service.timeout, f"{place}.timeout"),
+            "costUsd": service.cost_usd,
+            "codeHash": code_hash,
+        }
         otherwise = plain_json(service.otherwise, f"{place}.otherwise")
         return {"otherwise": otherwise} | {name: value for name, value in stated.items() if value is not None}
 
