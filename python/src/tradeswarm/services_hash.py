@@ -29,7 +29,7 @@ def services_hash(strategy: type) -> str | None:
     try:
         of_functions = walk.hash_of({name: each.call for name, each in services.items()})
     except Exception as error:
-        # Any object of any library may be met. To ask anew costs money, but an outdated answer would give a wrong result.
+        # Any object of any library may be met. To ask anew is better than to reuse an outdated answer.
         print(f"warning: the services' code cannot be hashed, so they are asked anew: {error!r}", file=sys.stderr)
         return os.urandom(16).hex()
     return walk.hash_of([of_functions, sorted(walk.sources)])
