@@ -133,8 +133,12 @@ export async function runWithServices(
   let isBrokenOff = false;
   try {
     let step = await playOn([]);
-    while (step.done !== true)
-      step = await playOn(await Promise.all(step.value.map(async (question, at) => recalled[at] ?? ask(question))));
+    while (step.done !== true) {
+      const coming = step.value.map(async (question, at) => recalled[at] ?? ask(question));
+      // If one question meets a stop, the others that are being paid for must still reach the cache.
+      await Promise.allSettled(coming);
+      step = await playOn(await Promise.all(coming));
+    }
     return { record: step.value, answers };
   } catch (error) {
     isBrokenOff = error instanceof Interrupted;
