@@ -62,7 +62,8 @@ def test_a_class_asks_a_model_and_a_sweep_reuses_the_answers(settings: dict[str,
 
     paid = Script.requests
     swept = sweep(ADVISED, HOURS, vary={"qty": [1, 2]}, model={"name": "script", **settings}, max_cost=1, **QUICK)
-    assert Script.requests == paid
+    # Only the question that had no usable answer is asked again.
+    assert Script.requests == paid + 1
     assert swept.best.advisers.equals(result.advisers)
     with pytest.raises(FileNotFoundError, match="a sweep keeps no questions"):
         _ = swept.best.decisions
