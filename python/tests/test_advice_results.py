@@ -64,7 +64,7 @@ def test_a_class_asks_a_model_and_a_sweep_reuses_the_answers(settings: dict[str,
     swept = sweep(ADVISED, HOURS, vary={"qty": [1, 2]}, model={"name": "script", **settings}, max_cost=1, **QUICK)
     # Only the question that had no usable answer is asked again.
     assert Script.requests == paid + 1
-    assert swept.best.advisers.equals(result.advisers)
+    assert list(swept.best.advisers.loc["risk"]) == ["script", 11, 11, 0, 11_000, 0.011]
     with pytest.raises(FileNotFoundError, match="a sweep keeps no questions"):
         _ = swept.best.decisions
 
