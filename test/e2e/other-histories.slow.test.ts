@@ -63,7 +63,8 @@ test("no service is called until the cost of all runs is confirmed", async () =>
   }
   expect(existsSync(place.file("calls"))).toBe(false);
   await json(`backtest asks.ts --luck 3 ${ONE} --confirm-cost`);
-  expect(readFileSync(place.file("calls"), "utf8")).toBe("xxxx");
+  // All four runs ask the same at the same time.
+  expect(readFileSync(place.file("calls"), "utf8")).toBe("x");
 });
 
 test.each([
