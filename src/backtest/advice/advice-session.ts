@@ -72,8 +72,18 @@ export class AdviceSession implements AsyncDisposable {
     this.#job = job;
     this.#scratch = mkdtempSync(join(tmpdir(), "tradeswarm-advice-"));
     this.#cacheFile = join(job.runs ?? this.#scratch, CACHE_FILE);
+    const { asksAnew = false } = request;
     const isUnusable = unusableFor(advisersOf(inputs.agent));
-    this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying, isUnusable });
+    this.#model = new CappedModel({
+      cacheFile: this.#cacheFile,
+      usdMax,
+      tokensMax,
+      signal,
+      log,
+      onBuying,
+      isUnusable,
+      asksAnew,
+    });
     const { file } = job;
     const services = servicesOf(inputs.agent);
     if (file !== undefined && services.length > 0)
@@ -81,7 +91,7 @@ export class AdviceSession implements AsyncDisposable {
         file: resolve(file),
         inputs,
         model: this.#model,
-        asksAnew: request.asksAnew === true,
+        asksAnew,
         log,
       });
     this.inputs = {

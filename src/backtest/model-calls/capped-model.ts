@@ -36,7 +36,7 @@ export interface CappedModelOptions {
   /** Stops the run before its next paid request. */
   readonly signal: AbortSignal;
   readonly log: (text: string) => void;
-  /** Whether the failures that a stopped command has left are asked again. */
+  /** Whether the failures that a stopped command or an earlier release has left are asked again. */
   readonly asksAnew?: boolean | undefined;
   /** Whether a reply is a failure by what only its asker knows, such as an adviser's bounds. */
   readonly isUnusable?: ((request: ModelRequest, reply: ModelReply) => boolean) | undefined;
@@ -152,11 +152,12 @@ export class CappedModel {
     const cache = await this.cache();
     const key = requestKeyOf(request, repeat);
     const stored = cache.find(key) as ModelAnswer | undefined;
-    // The caches of earlier releases hold failures too.
-    const isSound = stored !== undefined && (this.#counted.has(stored) || !this.#isFailed(request, stored));
-    const known = isSound ? stored : (cache.findFailure(key) as ModelAnswer | undefined);
+    const { asksAnew = false } = this.#options;
+    // The caches of earlier releases hold failures too, which have been paid for.
+    const isWanted = stored !== undefined && !(asksAnew && this.#isFailed(request, stored));
+    const known = isWanted ? stored : (cache.findFailure(key) as ModelAnswer | undefined);
     if (known === undefined || this.#counted.has(known)) return known;
-    if (!isSound && this.#options.asksAnew === true) return undefined;
+    if (!isWanted && asksAnew) return undefined;
     this.#count(this.cached, request.model, known.usage ?? worstUsage(request));
     this.#counted.add(known);
     return known;
