@@ -58,6 +58,11 @@ test.concurrent.for(["spot", "contracts"] as const)("a grid of 60 orders at %s",
   await stage.move(ETH, 3000);
   const { bought: partQty } = await look();
   expect(partQty).toBeLessThan(RUNG_QTY);
+  // At spot the desk cancels the rung to rest a stop for that part, and a kill before it sends the rest again would end the rung.
+  await eventually(async () => {
+    const { bids, stopQty } = await look();
+    expect([bids.length, stopQty]).toEqual([RUNGS, expect.closeTo(partQty, 3)]);
+  });
 
   await stage.crash();
   stage.start();
