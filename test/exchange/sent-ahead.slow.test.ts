@@ -69,7 +69,14 @@ async function startTaker(at: keyof typeof APIS) {
   };
   /** While the journal is locked, its thread syncs nothing. */
   const endWithUnsyncedOrders = async (leader = live): Promise<void> => {
+    const before = (await live.status(5_000))?.holdings.at(0)?.qty;
     await signal();
+    // If the desk has found that fill by comparing the account, it denies entries until it has compared again.
+    await eventually(async () => {
+      const status = await live.status(5_000);
+      expect(status?.holdings.at(0)?.qty).not.toBe(before);
+      expect(status?.blocks).toEqual([]);
+    });
     using journal = new DatabaseSync(journalPath, { timeout: 30_000 });
     const placed = () => journal.prepare("SELECT count(*) AS n FROM entries WHERE body LIKE '%orderPlaced%'").get();
     journal.exec("BEGIN IMMEDIATE");
