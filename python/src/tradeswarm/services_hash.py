@@ -3,17 +3,17 @@
 The class's pickle cannot serve: it differs each time that the cell runs, and lacks the modules that it imports.
 """
 
-import ast
 import dis
 import hashlib
 import os
 import sys
 from annotationlib import Format, get_annotations
-from importlib.util import find_spec
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
+from .strategy.cut_files import is_library
+from .strategy.packages import imports_of, places_of
 from .strategy.services import services_of
 
 _PLAIN = (type(None), bool, int, float, complex, str, bytes, type(Ellipsis))
@@ -61,7 +61,7 @@ class _Walk:
         self._modules.add(top)
         for file in _own_files(top):
             self.sources.append(file.read_bytes())
-            for imported in _imports_in(self.sources[-1]):
+            for imported in imports_of(file):
                 self.note_module(imported)
 
     def _parts_of(self, part: Any) -> list[object]:
@@ -132,24 +132,8 @@ def _state_of(part: Any) -> list[object]:
 
 def _own_files(name: str) -> list[Path]:
     try:
-        spec = find_spec(name)
+        own = [each for each in places_of(name) if not is_library(each)]
     except ValueError:
+        # A module that was made in memory has no place.
         return []
-    if spec is None:
-        return []
-    places = [Path(each) for each in spec.submodule_search_locations or [spec.origin or "?"]]
-    own = [each for each in places if each.exists() and not _is_installed(each)]
     return sorted(file for each in own for file in (each.rglob("*.py") if each.is_dir() else [each]))
-
-
-def _is_installed(place: Path) -> bool:
-    return place.is_relative_to(Path(os.__file__).parent) or any(each.endswith("-packages") for each in place.parts)
-
-
-def _imports_in(source: bytes) -> list[str]:
-    try:
-        nodes = list(ast.walk(ast.parse(source)))
-    except SyntaxError:
-        return []
-    whole = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
-    return whole + [node.module or "" for node in nodes if isinstance(node, ast.ImportFrom) and node.level == 0]

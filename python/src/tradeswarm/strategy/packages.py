@@ -25,14 +25,14 @@ def imported_packages(files: Sequence[Path]) -> dict[str, str]:
     own = files[0].parent
     seen = {"tradeswarm", "__main__", *sys.stdlib_module_names}
     seen |= {file.relative_to(own).parts[0].removesuffix(".py") for file in files if file.is_relative_to(own)}
-    modules = [name for file in files for name in _imports_of(file)]
+    modules = [name for file in files for name in imports_of(file)]
     owners = _owners() if set(modules) - seen else {}
     found: dict[str, str] = {}
     for module in modules:
         if module in seen:
             continue
         seen.add(module)
-        for place in _places_of(module):
+        for place in places_of(module):
             releases = owners.get(place, [])
             for release in releases:
                 _add_release(release, found)
@@ -41,12 +41,13 @@ def imported_packages(files: Sequence[Path]) -> dict[str, str]:
                 digest = hashlib.sha256(found.get(module, "").encode())
                 for source in sources:
                     digest.update(f"\0{source.relative_to(place).as_posix()}\0".encode() + source.read_bytes())
-                    modules.extend(_imports_of(source))
+                    modules.extend(imports_of(source))
                 found[module] = f"files {digest.hexdigest()[:12]}"
     return dict(sorted(found.items()))
 
 
-def _imports_of(file: Path) -> Iterator[str]:
+def imports_of(file: Path) -> Iterator[str]:
+    """The top-level modules that a file names."""
     try:
         tree = ast.parse(file.read_bytes())
     except SyntaxError, ValueError:
@@ -59,7 +60,8 @@ def _imports_of(file: Path) -> Iterator[str]:
             yield node.module.partition(".")[0]
 
 
-def _places_of(module: str) -> list[Path]:
+def places_of(module: str) -> list[Path]:
+    """The file of a top-level module, or the folders of a package."""
     spec = find_spec(module)
     places = [] if spec is None else spec.submodule_search_locations or [spec.origin or ""]
     return [Path(place) for place in places if place and Path(place).exists()]

@@ -5,7 +5,6 @@ import inspect
 import math
 import os
 import re
-import sys
 import traceback
 from collections.abc import Callable, Mapping
 from datetime import date
@@ -142,13 +141,14 @@ async def _awaited(coming: Any) -> object:
 
 def _one_line(error: Exception) -> str:
     """Name the innermost line of the user's own code, which a framework's traceback would bury."""
+    from .cut_files import is_library
+
     frames = [
         each for each in traceback.extract_tb(error.__traceback__) if not Path(each.filename).is_relative_to(_PACKAGE)
     ]
     if not frames:
         return str(error)
-    installed = [str(Path(os.__file__).parent), *(folder for folder in sys.path if folder.endswith("-packages"))]
-    own = [each for each in frames if not each.filename.startswith((*installed, "<"))] or frames
+    own = [each for each in frames if not (each.filename.startswith("<") or is_library(Path(each.filename)))] or frames
     text = " ".join(_without_secrets(f"{type(error).__name__}: {error}").split())
     return f"{text[:_ERROR_CHARS_MAX]} ({Path(own[-1].filename).name}, line {own[-1].lineno})"
 
