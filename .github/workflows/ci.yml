@@ -45,6 +45,7 @@ jobs:
           - freqtrade
           - chain
           - fleet
+          - kafka
           - browser
           - model
           - ppo

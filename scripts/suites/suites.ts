@@ -9,8 +9,8 @@ export const ALL_TESTS: Suite = {
   exclude: ["**/node_modules/**", "dist/**", "runs/**"],
 };
 
-/** It leaves out the tests that need a registry, a language model or Chromium. */
+/** It leaves out the tests that need a registry, a language model, Chromium or Kafka. */
 export const SOAK: Suite = {
   include: ["{src,test}/**/*.soak.ts", ...ALL_TESTS.include],
-  exclude: [...ALL_TESTS.exclude, "test/{package,real-model,browser}/*.test.ts"],
+  exclude: [...ALL_TESTS.exclude, "test/{package,real-model,browser,kafka}/*.test.ts"],
 };

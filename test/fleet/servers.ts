@@ -17,7 +17,7 @@ export const REDIS = { "redis-server": "apt-get install redis-server" };
 export const NATS = { "nats-server": "apt-get install nats-server" };
 export const SEAWEED = { weed: "micromamba install seaweedfs" };
 export const PASSWORD = "hunter2-of-the-tests";
-const HOST = "127.0.0.1";
+export const HOST = "127.0.0.1";
 
 export function until(condition: () => unknown): Promise<unknown> {
   return vi.waitUntil(condition, { timeout: 120_000, interval: 50 });
@@ -31,7 +31,7 @@ export function startIn(place: Workplace, line: string): Started {
 }
 
 /** A real server on loopback. Commands reach it through `line`, and tests directly. */
-abstract class RealServer {
+export abstract class RealServer {
   readonly folder = mkdtempSync(join(tmpdir(), "tradeswarm-server-"));
   port = 0;
   line!: CuttableLine;
@@ -39,7 +39,7 @@ abstract class RealServer {
 
   async start(...more: readonly string[]): Promise<this> {
     this.port ||= await freePort();
-    this.line ??= await CuttableLine.open({ host: HOST, port: this.port });
+    this.line ??= await CuttableLine.open({ host: HOST, port: await this.portBehindLine() });
     const [program, ...args] = await this.command();
     this.#child = spawn(program, [...args, ...more], { cwd: this.folder, stdio: "ignore" });
     await until(() =>
@@ -59,6 +59,10 @@ abstract class RealServer {
     await this.kill();
     this.line.close();
     rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  protected portBehindLine(): Promise<number> {
+    return Promise.resolve(this.port);
   }
 
   protected abstract command(): Promise<string[]>;
