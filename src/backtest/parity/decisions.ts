@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import { formatOnGrid } from "../../core/decimal.ts";
-import type { Nanos } from "../../core/units.ts";
+import type { Nanos, Ticks } from "../../core/units.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -16,7 +17,24 @@ export interface Decision {
   readonly outcome: string;
 }
 
+/** A decision on a tape. That of an order has its tag and the market's best prices, for a log that has no replay. */
+export interface TapedDecision extends Decision, Partial<BestPrices> {
+  readonly tag?: string | undefined;
+}
+
+/** As decimal text. An empty side has none. */
+export type BestPrices = Readonly<Record<"bidPrice" | "askPrice", string | undefined>>;
+
 export const FAILS = "fails";
+
+/** What a replay must repeat of a tape's decisions. */
+export function bareDecisions(taped: readonly TapedDecision[]): Decision[] {
+  return taped.map(({ timeNs, agent, action, outcome }) => ({ timeNs, agent, action, outcome }));
+}
+
+export function decidesAsTaped(repeated: readonly Decision[], taped: readonly TapedDecision[]): boolean {
+  return isDeepStrictEqual(repeated, bareDecisions(taped));
+}
 
 export function watchDecisions(desk: Desk, onDecision: (decision: Decision) => void): void {
   noteDecisions(desk, (noted) => onDecision(decisionOf(desk, noted)));
@@ -28,11 +46,17 @@ export interface NotedDecision {
   readonly agent: number;
   readonly action: Intent | string;
   readonly outcome: IntentOutcome | string;
+  /** The best prices of an intent's market. 0 stands for none. */
+  readonly bidTicks: Ticks;
+  readonly askTicks: Ticks;
 }
 
 export function noteDecisions(desk: Desk, onNoted: (noted: NotedDecision) => void): void {
-  const note = (agent: number, action: NotedDecision["action"], outcome: NotedDecision["outcome"]): void =>
-    onNoted({ timeNs: desk.acting.nowNs, agent, action, outcome });
+  const note = (agent: number, action: NotedDecision["action"], outcome: NotedDecision["outcome"]): void => {
+    const best = typeof action === "string" ? undefined : desk.path.risk.desk.references[action.market];
+    const timeNs = desk.acting.nowNs;
+    onNoted({ timeNs, agent, action, outcome, bidTicks: best?.bidTicks ?? 0, askTicks: best?.askTicks ?? 0 });
+  };
   desk.observers.add({
     onDecided: (intent, outcome) => note(intent.agent, intent, outcome),
     onAlarm(alarm) {
@@ -45,7 +69,23 @@ export function noteDecisions(desk: Desk, onNoted: (noted: NotedDecision) => voi
   });
 }
 
-export function decisionOf(desk: Desk, { timeNs, agent, action, outcome }: NotedDecision): Decision {
+export function tapedDecisionOf(desk: Desk, noted: NotedDecision): TapedDecision {
+  const { action } = noted;
+  if (typeof action === "string") return decisionOf(desk, noted);
+  return { ...decisionOf(desk, noted), tag: action.label?.tag, ...bestPricesOf(desk, action.market, noted) };
+}
+
+export function bestPricesOf(
+  desk: Desk,
+  market: number,
+  best: Pick<NotedDecision, "bidTicks" | "askTicks">,
+): BestPrices {
+  const { tick } = desk.options.markets[market].instrument;
+  const priceOf = (ticks: Ticks): string | undefined => (ticks === 0 ? undefined : formatOnGrid(ticks, tick));
+  return { bidPrice: priceOf(best.bidTicks), askPrice: priceOf(best.askTicks) };
+}
+
+function decisionOf(desk: Desk, { timeNs, agent, action, outcome }: NotedDecision): Decision {
   return {
     timeNs,
     agent: desk.roster.agents[agent],

@@ -13,13 +13,14 @@ import { type Decision as DeskDecision, decisionsIn, denialOf } from "../../runs
 import { type FillText, fillTextOf, watchFills } from "../../runs/events/desk-fills.ts";
 import type { RunEventKind } from "../../runs/events/run-event.ts";
 import type { Desk } from "../../trading/desk.ts";
-import { type Decision, FAILS } from "./decisions.ts";
+import { type BestPrices, bestPricesOf, FAILS, type TapedDecision } from "./decisions.ts";
+import type { SessionStart } from "./session-start.ts";
 
-type Columns = { readonly [Name in keyof EventFields]?: number | string | undefined };
+export type Columns = { readonly [Name in keyof EventFields]?: number | string | undefined };
 
 export interface SessionRow extends Columns {
   readonly timeNs: Nanos;
-  readonly source: "desk" | "venue";
+  readonly source: "desk" | "venue" | "delivery";
   readonly kind: RunEventKind;
   readonly venue?: string | undefined;
   readonly instrument?: string | undefined;
@@ -38,26 +39,26 @@ export function watchRows(desk: Desk, onRow: (row: SessionRow) => void, onFill: 
   const { orders } = desk.path.execution;
   const add = (source: SessionRow["source"], kind: RunEventKind, columns: Columns): void =>
     onRow({ ...columns, timeNs: desk.acting.nowNs, source, kind } as SessionRow);
-  const addDecision = ({ kind, market, describes }: DeskDecision): void => {
+  const bestPrices = (market: number): BestPrices => bestPricesOf(desk, market, desk.path.risk.desk.references[market]);
+  const addRequest = (kind: RunEventKind, order: OrderRecord, columns?: Columns): void =>
+    add("desk", kind, { ...columnsOf(desk, order), ...bestPrices(order.plan.market), ...columns });
+  const addDecision = ({ kind, market, describes }: DeskDecision, columns?: Columns): void => {
     const { price, qty, by } = describes as { price?: number; qty?: number; by?: string };
     const strategy = by === undefined ? undefined : strategyOf(desk, desk.roster.agents.indexOf(by));
-    add("desk", kind, { ...describes, strategy, ...(market && amountsAt(desk, market, { price, qty })) });
+    add("desk", kind, { ...describes, ...columns, strategy, ...(market && amountsAt(desk, market, { price, qty })) });
   };
   const addEntry = (entry: DeskEntry): void => {
     if (entry.kind !== "orderPlaced" && !("order" in entry && typeof entry.order === "number")) return;
     const order = orders.find(entry.kind === "orderPlaced" ? entry.plan.number : (entry.order as number));
     if (order === undefined) return;
-    if (entry.kind === "orderPlaced") add("desk", "submitOrder", columnsOf(desk, order));
-    else if (entry.kind === "cancelWanted") add("desk", "cancelOrder", columnsOf(desk, order));
+    if (entry.kind === "orderPlaced") addRequest("submitOrder", order);
+    else if (entry.kind === "cancelWanted") addRequest("cancelOrder", order);
     else if (entry.kind === "orderRetried") {
       const clientOrderId = clientOrderIdOf(desk.name, entry.order, entry.attempt);
-      add("desk", "submitOrder", { ...columnsOf(desk, order), clientOrderId, reason: "retry" });
+      addRequest("submitOrder", order, { clientOrderId, reason: "retry" });
     } else if (entry.kind === "replaceWanted") {
       const { revision, limitTicks, qtyLots } = entry.replacement;
-      add("desk", "replaceOrder", {
-        ...columnsOf(desk, { ...order, plan: { ...order.plan, limitTicks, qtyLots } }),
-        revision,
-      });
+      addRequest("replaceOrder", { ...order, plan: { ...order.plan, limitTicks, qtyLots } }, { revision });
     }
   };
 
@@ -67,7 +68,8 @@ export function watchRows(desk: Desk, onRow: (row: SessionRow) => void, onFill: 
   });
   desk.observers.add({
     onDecided(intent, outcome) {
-      if (outcome.kind === "denied") addDecision(denialOf(desk, intent, outcome));
+      if (outcome.kind === "denied")
+        addDecision(denialOf(desk, intent, outcome), { tag: intent.label?.tag, ...bestPrices(intent.market) });
     },
     onAccepted: (order) => add("venue", "orderAccepted", columnsOf(desk, order)),
     onReplaced(order, outcome, reason) {
@@ -98,6 +100,7 @@ function columnsOf(desk: Desk, { plan, clientOrderId, filledLots }: OrderRecord)
     strategy: strategyOf(desk, plan.agent),
     orderId: plan.number,
     clientOrderId,
+    tag: plan.label?.tag,
     side: SIDE_NAMES[plan.side],
     orderType: orderTypeOf(plan),
     timeInForce: Object.entries(TimeInForce).find(([, code]) => code === plan.timeInForce)?.[0],
@@ -124,8 +127,19 @@ function amountsAt(desk: Desk, market: DeskMarket, steps: Record<"price" | "qty"
   };
 }
 
-function strategyOf({ roster }: Desk, agent: number): string | undefined {
+export function strategyOf({ roster }: Desk, agent: number): string | undefined {
   return roster.strategies[roster.strategyOf[agent]];
+}
+
+/** Its `value` has all that a desk's orders follow from: the files, each agent's parameters, and the versions of the programs. */
+export function startRowOf({ startNs, files, scenario, versions }: SessionStart, desk: string): SessionRow {
+  const groups = [...scenario.agents, ...scenario.population].filter((group) => group.desk === desk);
+  const value = JSON.stringify({
+    files: files.map(({ path, sha256, kept }) => ({ path, sha256, kept })),
+    agents: groups.map(({ name, strategy, parameters }) => ({ name, strategy, parameters })),
+    versions,
+  });
+  return { timeNs: startNs, source: "desk", kind: "deskStarted", value };
 }
 
 export function fillRowOf(fill: FillText): SessionRow {
@@ -158,7 +172,8 @@ const INTENT = /^(?<side>buy|sell) (?<qty>.+?) (?<instrument>\S+) at (?<price>.+
  * to which a limit has cut it.
  * @returns undefined for an agent's failure
  */
-export function tapedRowOf({ timeNs, agent, action, outcome }: Decision): SessionRow | undefined {
+export function tapedRowOf(decision: TapedDecision): SessionRow | undefined {
+  const { timeNs, agent, action, outcome, tag, bidPrice, askPrice } = decision;
   if (action === FAILS) return undefined;
   const row = { timeNs, source: "desk", by: agent, value: JSON.stringify(`${action} (${outcome})`) } as const;
   const [, canceled] = /^cancel order (\d+)$/.exec(action) ?? [];
@@ -180,5 +195,8 @@ export function tapedRowOf({ timeNs, agent, action, outcome }: Decision): Sessio
     qty: AMOUNT.test(qty) && limit === undefined ? qty : undefined,
     reason: denial,
     limit,
+    tag,
+    bidPrice,
+    askPrice,
   };
 }

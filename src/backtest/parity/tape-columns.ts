@@ -2,18 +2,21 @@ import { constants, gzipSync } from "node:zlib";
 import { type Nanos, NS_PER_MICROSECOND } from "../../core/units.ts";
 import { isStructured, structuredLength, StructuredWord } from "../../model/structured.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
-import type { Decision } from "./decisions.ts";
+import type { TapedDecision } from "./decisions.ts";
 
 /** A line of a tape after its header. */
 export type BodyLine =
-  | readonly [kind: "input", timeNs: Nanos, to: number, base64: string]
+  | InputLine
   /** Inputs name journal entries by number, and numbers go on from the last epoch. */
   | readonly [kind: "firstEntry", entry: number]
   /** The number of a journal entry that marks a checkpoint. */
   | readonly [kind: "checkpoint", entry: number]
   /** The desk has handled an event. */
-  | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: Decision[]]
+  | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: TapedDecision[]]
   | readonly [kind: "end"];
+
+/** A message that has entered the desk's process, for the actor `to`. */
+export type InputLine = readonly [kind: "input", timeNs: Nanos, to: number, base64: string];
 
 /** A line of a batch, with an input's records still in binary. */
 export type BatchLine =
@@ -50,6 +53,10 @@ export interface TapeColumns {
 /** JSON has no raw line break. */
 const GAP = "\n";
 const TEXT_BYTE = 4 * StructuredWord.text;
+
+export function wordsOf([, , , base64]: InputLine): Int32Array {
+  return new Int32Array(new Uint8Array(Buffer.from(base64, "base64")).buffer);
+}
 
 /** @returns one line of the tape, in gzip */
 export function packBatch(batch: readonly BatchLine[]): Buffer {
@@ -124,7 +131,7 @@ export function fromColumns({ shapes, lines, ...columns }: TapeColumns): BodyLin
       const cell = spent.next().value;
       const spentNs = valueOf(cell, 0) * (typeof cell === "string" ? 1 : NS_PER_MICROSECOND);
       guesses.noteStep(timeNs, spentNs);
-      return ["step", timeNs, spentNs, ...(JSON.parse(filled(shape[1], timeNs)) as Decision[])];
+      return ["step", timeNs, spentNs, ...(JSON.parse(filled(shape[1], timeNs)) as TapedDecision[])];
     }
     if (shape[0] !== "message" && shape[0] !== "records") return shape;
     const timeNs = valueOf(times.next().value, guesses.timeOf("input"));

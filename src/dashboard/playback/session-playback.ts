@@ -1,11 +1,11 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { AgentFactory } from "../../agents/port.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
 import { errorText, UserError } from "../../core/errors.ts";
+import { decidesAsTaped } from "../../backtest/parity/decisions.ts";
 import { findTapes } from "../../backtest/parity/parity.ts";
 import { TapedDesk } from "../../backtest/parity/rerun-session.ts";
 import type { TapeHeader, TapeLine, WrittenTape } from "../../backtest/parity/session-tape.ts";
@@ -145,10 +145,10 @@ async function* steps(
     else if (line[0] !== "step") for (const desk of [scout, taped]) desk?.take(line);
     else {
       const [, timeNs, spentNs, ...decisions] = line;
-      if (scout !== undefined && !isDeepStrictEqual(scout.step(timeNs, spentNs), decisions))
+      if (scout !== undefined && !decidesAsTaped(scout.step(timeNs, spentNs), decisions))
         throw new UserError(`its replay differs there. ${changedRulesText(header).replace(/\.$/, "")}`);
       yield timeNs;
-      if (!isDeepStrictEqual(taped.step(timeNs, spentNs), decisions))
+      if (!decidesAsTaped(taped.step(timeNs, spentNs), decisions))
         throw new UserError("its replay differs there, and tradeswarm parity says why");
     }
   }

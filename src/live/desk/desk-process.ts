@@ -66,7 +66,7 @@ export interface DeskProcessOptions {
   /** Connects it to desks on other hosts. */
   readonly bus?: OpenBusLink | undefined;
   /** Where to record the session for `tradeswarm parity`. */
-  readonly tape?: Pick<SessionRecorderOptions, "folder" | "files" | "keepsAll"> | undefined;
+  readonly tape?: Pick<SessionRecorderOptions, "folder" | "files" | "code" | "keepsAll"> | undefined;
   /** Called before the desk's first event. The clock counts the events that it handles, as its tape does. */
   readonly onDesk?: (desk: Desk, clock: { readonly events: number; readonly nowNs: Nanos }) => void;
   /** Called at the first start of a desk that an earlier release has run. */

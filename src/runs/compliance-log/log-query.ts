@@ -6,6 +6,7 @@ import { agentNameOf, groupsOf } from "../../world/scenario/groups.ts";
 import { hint, isAgentOf } from "../../world/scenario/name-checks.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DECISION_KINDS } from "../events/desk-decisions.ts";
+import type { RunEventKind } from "../events/run-event.ts";
 import type { LogQuery, LogSource } from "./log-filter.ts";
 import { drivenSectionsOf } from "../../world/scenario/driven-sections.ts";
 
@@ -23,8 +24,12 @@ export interface LogRequest {
 
 const SOURCES: readonly string[] = ["venue", "delivery", "desk"] satisfies LogSource[];
 
-/** @throws {UserError} with every name that the run does not know */
-export function parseQuery(request: LogRequest, scenario: Scenario): LogQuery {
+/** @param otherKinds those that only this sort of log has @throws {UserError} with every name that the run does not know */
+export function parseQuery(
+  request: LogRequest,
+  scenario: Scenario,
+  otherKinds: readonly RunEventKind[] = [],
+): LogQuery {
   const problems: Problem[] = [];
   const check = (option: string, found: readonly string[], known: readonly string[]): void => {
     for (const name of found.filter((one) => !known.includes(one))) {
@@ -44,7 +49,7 @@ export function parseQuery(request: LogRequest, scenario: Scenario): LogQuery {
   check("instrument", request.instrument, symbolsOf(scenario));
   const venues = scenario.venues.map(({ name }) => name);
   check("venue", request.venue, venues);
-  check("kind", request.kind, [...Object.keys(RecordKind), ...DECISION_KINDS]);
+  check("kind", request.kind, [...Object.keys(RecordKind), ...DECISION_KINDS, ...otherKinds]);
   if (source !== undefined) check("source", [source], SOURCES);
   if (problems.length > 0) throw new UserError("nothing can be exported", { problems });
   return {

@@ -1,7 +1,6 @@
 // The log of a simulation past its last matching hash, of what the run has stored.
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { GRID_SCALE_MAX } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import { RECORD_WORDS } from "../../core/hash.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
@@ -20,6 +19,7 @@ import { decodeRecord, hasInstrument } from "../events/record-decoder.ts";
 import type { EventDraft, RunEventKind } from "../events/run-event.ts";
 import { type StoredRow, storedTable } from "../kinds/stored-table.ts";
 import { type FillRow, RESULT_FILES } from "../summary/session-results.ts";
+import { decimalText } from "./decimal-text.ts";
 import type { LoggedFills } from "./logged-fills.ts";
 
 /** A row that no replay has made. */
@@ -143,9 +143,9 @@ function storedFills({ folder, world, logged }: StoredRun): StoredEvent[] {
       agent: desk ?? agent,
       by: desk === undefined ? undefined : agent,
       side,
-      qty: DECIMAL_TEXT.format(qty),
-      price: DECIMAL_TEXT.format(price),
-      fee: DECIMAL_TEXT.format(fee),
+      qty: decimalText(qty),
+      price: decimalText(price),
+      fee: decimalText(fee),
       liquidity: liquidity || undefined,
       basis: "fills",
     };
@@ -167,9 +167,6 @@ function startMsOf(folder: string, { scenario, endNs }: World, firstFillMs: numb
   });
   return timesNs.length === 0 ? startMs : firstFillMs - Math.floor(Math.min(...timesNs) / NS_PER_MILLISECOND);
 }
-
-/** fills.csv writes tiny numbers with an exponent, which a decimal of the log cannot have. */
-const DECIMAL_TEXT = new Intl.NumberFormat("en-US", { useGrouping: false, maximumFractionDigits: GRID_SCALE_MAX });
 
 function isMarketOf({ instrument, venue }: StoredRow, market: Market): boolean {
   return market.symbol === instrument && (venue === undefined || market.venue === venue);

@@ -100,9 +100,9 @@ export const COLUMNS = [
   column("changeQty", "qty", "Book changes: by how much."),
   column("levelOrders", "int", "Visible orders at the level afterwards."),
   column("levelQty", "qty", "Visible quantity at the level afterwards."),
-  column("bidPrice", "price", "Quotes: the best bid."),
+  column("bidPrice", "price", "Quotes, and the orders of real desks: the best bid."),
   column("bidQty", "qty", "Quantity there."),
-  column("askPrice", "price", "Quotes: the best ask."),
+  column("askPrice", "price", "Quotes, and the orders of real desks: the best ask."),
   column("askQty", "qty", "Quantity there."),
   column("lastPrice", "price", "Quotes: price of the last trade."),
   column("volume", "qty", "Quotes: quantity traded since the start. Tickers and bars: within their time."),
@@ -138,6 +138,10 @@ export const COLUMNS = [
   column("clientOrderId", "text", "Real desks: the desk's id of the order."),
   column("fillId", "text", "Real desks: the exchange's id of the fill."),
   column("targetPrice", "price", "Real desks: the take-profit that rests together with a stop."),
+  column("tag", "text", "Real desks: the order's tag, also on its fills."),
+  column("code", "text", "Real desks, in rows of the source `desk`: the version of your files that was running."),
+  column("mode", "text", "Real desks: `paper` or `live`."),
+  column("key", "text", "Real desks: the name of a fill, which no other has and which stays the same in each export."),
 ] as const;
 
 /** The columns as the fields of an event. A `json` field holds JSON text. */

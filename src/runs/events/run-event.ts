@@ -15,6 +15,7 @@ export type RunEventSource = (typeof EVENT_SOURCES)[number];
 export type RunEventKind =
   | keyof typeof RecordKind
   | (typeof DECISION_KINDS)[number]
+  | "deskStarted"
   | "marketSampled"
   | "deskSampled"
   | "agentFilled"
