@@ -26,6 +26,7 @@ export class BybitVenue extends LoopbackVenue {
   };
   readonly #market = { category: this.isPerp ? "linear" : "spot", symbol: "BTCUSDT" };
   #update = 10;
+  #sentMark = "";
 
   sendBook(bids?: Levels, asks: Levels = []): void {
     this.push("book", {
@@ -41,6 +42,34 @@ export class BybitVenue extends LoopbackVenue {
       topic: "publicTrade.BTCUSDT",
       type: "snapshot",
       data: [{ T: timeMs, s: "BTCUSDT", S: "Buy", v: "1", p: "101", i: String(id), BT: false }],
+    });
+  }
+
+  /** After the first frame, a ticker has only the fields that have changed. */
+  override sendStatistics(kind: "first" | "next"): void {
+    const { markPrice } = this;
+    const changed =
+      kind === "first"
+        ? { markPrice, lastPrice: this.last, fundingRate: "-0.0002", nextFundingTime: String(this.nextFundingMs) }
+        : { openInterest: String(this.#update), ...(markPrice !== this.#sentMark && { markPrice }) };
+    this.#sentMark = markPrice;
+    this.publish("marks", {
+      topic: "tickers.BTCUSDT",
+      type: kind === "first" ? "snapshot" : "delta",
+      data: { symbol: "BTCUSDT", ...changed },
+      ts: this.nowMs,
+    });
+  }
+
+  override sendLiquidations(timeMs: number): void {
+    this.publish("liquidations", {
+      topic: "allLiquidation.BTCUSDT",
+      type: "snapshot",
+      ts: this.nowMs,
+      data: [
+        { T: timeMs, s: "BTCUSDT", S: "Buy", v: "2", p: "99.04" },
+        { T: timeMs, s: "BTCUSDT", S: "Sell", v: "3", p: "102" },
+      ],
     });
   }
 
@@ -204,6 +233,10 @@ export class BybitVenue extends LoopbackVenue {
   }
 
   protected onFrame({ op, args, req_id }: { op: string; args: string[]; req_id: string }, socket: WebSocket): void {
+    if (op === "subscribe" && this.refuses(args[0]))
+      return socket.send(
+        JSON.stringify({ op, req_id, success: false, ret_msg: `error:handler not found,topic:${args[0]}` }),
+      );
     const success = op !== "auth" || (args[2] === sign(`GET/realtime${args[1]}`) && Number(args[1]) > this.nowMs);
     socket.send(JSON.stringify({ op, req_id, success, ret_msg: op === "ping" ? "pong" : "" }));
     if (op === "subscribe") this.subscribe(args[0], socket);

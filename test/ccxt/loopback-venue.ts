@@ -21,6 +21,17 @@ export const KEYS = {
 export type Fields = Record<string, string>;
 export type Levels = readonly (readonly [price: string, qty: string])[];
 
+export type Channel = "book" | "trades" | "account" | "marks" | "funding" | "liquidations";
+
+const CHANNELS: readonly (readonly [RegExp, Channel])[] = [
+  [/book|level2/, "book"],
+  [/trade/i, "trades"],
+  [/^mark-price$|^tickers\./, "marks"],
+  [/^funding-rate$/, "funding"],
+  [/liquidation/i, "liquidations"],
+];
+const FUNDING_MS = 8 * 3_600_000;
+
 export interface Request {
   /** Method and path. */
   readonly route: string;
@@ -66,7 +77,11 @@ export abstract class LoopbackVenue {
   readonly faults = new Map<string, Fault>();
   /** Fixed answers by route. */
   readonly answers = new Map<string, unknown>();
-  readonly subscribers = new Map<"book" | "trades" | "account", WebSocket>();
+  readonly subscribers = new Map<Channel, WebSocket>();
+  /** The channels whose subscriptions are refused. */
+  readonly refused = new Set<Channel>();
+  /** Every subscription that was asked for. */
+  readonly asked: Channel[] = [];
   readonly book = { bids: [["100", "2"]] as Levels, asks: [["101", "3"]] as Levels };
   balances = { BTC: "1.5", USDT: "1000.12345678" };
   /** In the exchange's unit; negative if short. */
@@ -79,6 +94,8 @@ export abstract class LoopbackVenue {
   grid: Record<"tick" | "lot", string>;
   minQty = "0.00001";
   last = "100.5";
+  /** The middle of the book if left out. */
+  mark: string | undefined;
   isHalted = false;
   mayTrade = true;
   accountId = "42";
@@ -99,6 +116,10 @@ export abstract class LoopbackVenue {
   abstract sendBook(bids?: Levels, asks?: Levels): void;
   /** A taker buys 1 at 101. */
   abstract sendTrade(id: number, timeMs: number): void;
+  /** Sends a perpetual's mark price and funding rate. It happens at their subscription, and then each second. */
+  sendStatistics?(kind: "first" | "next"): void;
+  /** Liquidates a long of 2 at 99.04 and then a short of 3 at 102, in the exchange's unit and in one frame. */
+  sendLiquidations?(timeMs: number): void;
   protected abstract answer(request: Request): unknown;
   protected abstract onFrame(frame: never, socket: WebSocket): void;
   protected abstract report(order: Order, fill?: Fill): void;
@@ -120,6 +141,15 @@ export abstract class LoopbackVenue {
     return this.orders.filter(({ state }) => state === "open");
   }
 
+  get markPrice(): string {
+    const [bid, ask] = [this.book.bids, this.book.asks].map((levels) => Number(levels.at(0)?.[0] ?? this.last));
+    return this.mark ?? ((bid + ask) / 2).toFixed(2);
+  }
+
+  get nextFundingMs(): number {
+    return Math.ceil(this.nowMs / FUNDING_MS) * FUNDING_MS;
+  }
+
   get band(): Record<"buyLmt" | "sellLmt", string> {
     const { band } = BITCOIN[this.exchange];
     const [bid, ask] = [this.book.bids, this.book.asks].map((levels) => Number(levels.at(0)?.[0] ?? this.last));
@@ -139,7 +169,9 @@ export abstract class LoopbackVenue {
     );
     await once(server, "listening");
     this.address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const statistics = setInterval(() => this.sendStatistics?.("next"), 1_000);
     onTestFinished(() => {
+      clearInterval(statistics);
       for (const socket of sockets.clients) socket.terminate();
       server.close().closeAllConnections();
     });
@@ -235,10 +267,21 @@ export abstract class LoopbackVenue {
     return true;
   }
 
+  protected refuses(name: string): boolean {
+    this.asked.push(channelOf(name));
+    return this.refused.has(channelOf(name));
+  }
+
   protected subscribe(name: string, socket: WebSocket): void {
-    const channel = /book|level2/.test(name) ? "book" : /trade/i.test(name) ? "trades" : "account";
+    const channel = channelOf(name);
     this.subscribers.set(channel, socket);
     if (channel === "book") this.sendBook();
+    if (channel === "marks" || channel === "funding") this.sendStatistics?.("first");
+  }
+
+  /** A backing's faults are for the channels of trading, so statistics go past it. */
+  protected publish(channel: Channel, frame: object): void {
+    this.subscribers.get(channel)?.send(JSON.stringify(frame));
   }
 
   protected push(channel: "book" | "trades" | "account", frame: object): void {
@@ -265,6 +308,10 @@ export abstract class LoopbackVenue {
         .writeHead(answer === undefined ? 404 : fault.status, fault.headers)
         .end(JSON.stringify(fault.body ?? answer));
   }
+}
+
+function channelOf(name: string): Channel {
+  return CHANNELS.find(([names]) => names.test(name))?.[1] ?? "account";
 }
 
 /** One page, newest first, and the offset of the next one if there is any. */

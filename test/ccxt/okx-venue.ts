@@ -50,6 +50,39 @@ export class OkxVenue extends LoopbackVenue {
     });
   }
 
+  override sendStatistics(): void {
+    const { instId } = this.#market;
+    const ts = String(this.nowMs);
+    this.publish("marks", {
+      arg: { channel: "mark-price", instId },
+      data: [{ ...this.#market, markPx: this.markPrice, ts }],
+    });
+    const [fundingTime, nextFundingTime] = [this.nextFundingMs, this.nextFundingMs + 28_800_000].map(String);
+    this.publish("funding", {
+      arg: { channel: "funding-rate", instId },
+      data: [{ ...this.#market, fundingRate: "-0.0002", fundingTime, nextFundingRate: "", nextFundingTime, ts }],
+    });
+  }
+
+  /** The channel has all perpetuals, so another one comes first. */
+  override sendLiquidations(timeMs: number): void {
+    const common = { bkLoss: "0", ccy: "", ts: String(timeMs) };
+    const details = [
+      { ...common, posSide: "long", side: "sell", sz: "2", bkPx: "99.04" },
+      { ...common, posSide: "short", side: "buy", sz: "3", bkPx: "102" },
+    ];
+    this.publish("liquidations", {
+      arg: { channel: "liquidation-orders", instType: "SWAP" },
+      data: ["ETH-USDT", "BTC-USDT"].map((uly) => ({
+        details,
+        instFamily: uly,
+        instId: `${uly}-SWAP`,
+        instType: "SWAP",
+        uly,
+      })),
+    });
+  }
+
   protected answer({ route, url, body, headers, params }: Request): unknown {
     const [method, path] = route.split(" /api/v5/");
     if (path === "public/time") return ok({ ts: String(this.nowMs) });
@@ -229,6 +262,10 @@ export class OkxVenue extends LoopbackVenue {
         JSON.stringify(isValid ? { event: op, code: "0" } : { event: "error", code: "60009", msg: "Login failed." }),
       );
     }
+    if (this.refuses(arg["channel"]))
+      return socket.send(
+        JSON.stringify({ event: "error", code: "60018", msg: `channel:${arg["channel"]} doesn't exist` }),
+      );
     socket.send(JSON.stringify({ event: op, arg }));
     this.subscribe(arg["channel"], socket);
   }

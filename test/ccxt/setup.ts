@@ -42,6 +42,7 @@ export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
 interface Followed {
   /** Its clock stands still unless a test sets it. */
   readonly driver: { clockNs: number };
+  readonly ingest: FollowedMarket["ingest"];
   readonly events: MarketEvent[];
   readonly log: string[];
   /** Bids and asks, each level as price and quantity. */
@@ -73,5 +74,5 @@ export async function follow(spec: ExchangeSpec, grids = { tick: "0.1", lot: "0.
       side.map(({ priceTicks, lots }) => [Number(formatOnGrid(priceTicks, tick)), Number(formatOnGrid(lots, lot))]),
     );
   };
-  return { events, log, book, driver };
+  return { events, log, book, driver, ingest: market.ingest };
 }

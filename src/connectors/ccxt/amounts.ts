@@ -13,6 +13,10 @@ export function decimalOf(value: string | number | undefined): string {
 
 export const amount = z.union([z.string(), z.number()]).transform((value) => decimalOf(value));
 
+export const positiveAmount = amount.refine((text) => Number(text) > 0, "expected more than 0");
+
+export const unixMs = positiveAmount.transform(Number);
+
 /** Exchanges leave an amount empty where it does not apply, such as the price of a market order. */
 export const amountOrZero = z.preprocess((value) => (value === "" ? 0 : (value ?? 0)), amount);
 

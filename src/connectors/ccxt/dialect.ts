@@ -1,5 +1,6 @@
 import type { Exchange as Client, MarketInterface, Trade } from "ccxt";
 import type { InstrumentFilters, RequestOutcome } from "../connector.ts";
+import type { StatisticText } from "../feeds/feed-text.ts";
 
 export type Params = Readonly<Record<string, unknown>>;
 
@@ -12,6 +13,17 @@ export interface RawAnswer {
 
 /** Checks the frames of one socket, each after ccxt has applied it. @returns a description of the gap, if there is one */
 export type FrameCheck = (frame: object) => string | undefined;
+
+/** A public stream that tells of contracts beside their books and trades. */
+export interface StatisticsStream {
+  /** What it brings, in the plural, for the log. */
+  readonly name: string;
+  /** It counts as dead if it tells nothing of a contract for so long. */
+  readonly silenceMsMax: number;
+  subscribe(client: Client, market: MarketInterface): Promise<unknown>;
+  /** What a frame tells of one market, after ccxt has applied it. @throws if the frame is malformed */
+  read(frame: object, market: MarketInterface, client: Client): readonly StatisticText[];
+}
 
 /** What must be known about an exchange's protocol beyond ccxt. Each part has a cautious default. */
 export interface Dialect {
@@ -50,6 +62,8 @@ export interface Dialect {
   tradeIds?(trade: Trade): number;
   /** Whether a public trade has the maker's side, where ccxt promises the taker's. */
   readonly tradesShowMaker?: boolean;
+  /** The streams of its perpetuals' mark prices, funding rates and liquidations. */
+  readonly statistics?: readonly StatisticsStream[];
 }
 
 /** Checks a field that rises by one with each frame that has it. */

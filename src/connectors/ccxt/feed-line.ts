@@ -3,11 +3,12 @@ import type { MarketInterface, OrderBook, Trade } from "ccxt";
 import { printable } from "../../core/printable.ts";
 import { RateWindow } from "../../core/rate-window.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import type { FeedText, TextLevel } from "../feeds/feed-text.ts";
+import type { FeedText, StatisticText, TextLevel } from "../feeds/feed-text.ts";
 import type { BestPrices, FeedLine, FeedLineOptions } from "../feeds/live-source.ts";
 import { baseQty, decimalOf } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import { SocketSession } from "./socket-session.ts";
+import type { StatisticsListener, StatisticsSocket } from "./statistics-socket.ts";
 
 /** The sequence number that makes the ingest discard its book. */
 export const BOOK_LOST = 0;
@@ -19,10 +20,14 @@ const CHARS_SHOWN = 300;
 /** One market's data through ccxt. After a gap it starts again with a new client, so that nothing stale survives. */
 export class CcxtFeedLine implements FeedLine {
   readonly #venue: CcxtVenue;
+  readonly #statistics: readonly StatisticsSocket[];
   readonly #options: FeedLineOptions;
+  /** The newest mark price and funding rate since the last tick. One a second is passed on, as Binance sends them. */
+  readonly #newest = new Map<StatisticText["kind"], StatisticText>();
   readonly #seen = new WeakSet<Trade>();
   /** A few faults are mended at once. More are left to the caller, which backs off. */
   readonly #restarts = new RateWindow({ eventsMax: 5, windowMs: 60_000 });
+  #listener: StatisticsListener | undefined;
   #isUp = false;
   #session: SocketSession | undefined;
   #book: OrderBook | undefined;
@@ -33,7 +38,8 @@ export class CcxtFeedLine implements FeedLine {
   #tradesSinceMs = 0;
   #failure = "";
 
-  constructor(venue: CcxtVenue, options: FeedLineOptions) {
+  constructor(venue: CcxtVenue, statistics: readonly StatisticsSocket[], options: FeedLineOptions) {
+    this.#statistics = statistics;
     this.#venue = venue;
     this.#options = options;
   }
@@ -64,11 +70,15 @@ export class CcxtFeedLine implements FeedLine {
 
   end(): void {
     this.close();
+    if (this.#listener !== undefined) for (const socket of this.#statistics) socket.remove(this.#listener);
   }
 
-  /** Heartbeats and trades would hide a subscription to the book that has died. */
   tick(): void {
     const { nowMs, policy } = this.#options;
+    for (const socket of this.#statistics) socket.tick(nowMs());
+    for (const statistic of this.#newest.values()) this.#send(statistic);
+    this.#newest.clear();
+    // Heartbeats and trades would hide a subscription to the book that has died.
     if (this.#book !== undefined && nowMs() - this.#bookMs > policy.silenceNsMax / NS_PER_MILLISECOND)
       this.#session?.lose("the book is silent, and is subscribed to again");
   }
@@ -126,6 +136,7 @@ export class CcxtFeedLine implements FeedLine {
         this.#book = book;
         this.#bookMs = this.#options.nowMs();
         this.#failure = "";
+        this.#listener ??= this.#listenToStatistics(market);
         if (isFirst) this.#options.onUp();
         session.depend(publish());
       },
@@ -140,6 +151,20 @@ export class CcxtFeedLine implements FeedLine {
         streamsTrades ? 0 : POLL_MS,
       );
     session.depend(dialect.keepAlive?.(client));
+  }
+
+  /** They outlast the book's connections, so that a gap in the book loses no liquidation. */
+  #listenToStatistics(market: MarketInterface): StatisticsListener {
+    const listener: StatisticsListener = {
+      market,
+      log: this.#options.log,
+      onStatistic: (statistic) => {
+        if (statistic.kind === "liquidation") this.#send(statistic);
+        else this.#newest.set(statistic.kind, statistic);
+      },
+    };
+    for (const socket of this.#statistics) socket.add(listener);
+    return listener;
   }
 
   #sendBook(market: MarketInterface, book: OrderBook): void {

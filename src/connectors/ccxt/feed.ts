@@ -2,11 +2,14 @@ import { readFeedText } from "../feeds/feed-text.ts";
 import type { LiveSource } from "../feeds/live-source.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import { BOOK_LOST, CcxtFeedLine } from "./feed-line.ts";
+import { StatisticsSocket } from "./statistics-socket.ts";
 
-/** The public books and trades of any exchange of ccxt. */
+/** The public books and trades of any exchange of ccxt, and the statistics of perpetuals where its dialect has them. */
 export function ccxtFeed(venue: CcxtVenue): LiveSource {
-  const { spec, dialect } = venue.options;
+  const { spec, kind, dialect } = venue.options;
   const name = spec.address ?? spec.exchange;
+  const streams = kind === "swap" ? (dialect.statistics ?? []) : [];
+  const statistics = streams.map((stream) => new StatisticsSocket(venue, stream));
   return {
     rules: {
       book: { goesOn: "one", restartsAt: BOOK_LOST },
@@ -16,7 +19,7 @@ export function ccxtFeed(venue: CcxtVenue): LiveSource {
       countsFrames: false,
     },
     providers: [{ stream: name, snapshots: name }],
-    createLines: (providers) => providers.map((options) => new CcxtFeedLine(venue, options)),
+    createLines: (providers) => providers.map((options) => new CcxtFeedLine(venue, statistics, options)),
     read: readFeedText,
     explain: (text) => {
       const tick = /"tick":"([\d.]+)"/.exec(text)?.[1];

@@ -9,9 +9,17 @@ import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
 
 export type TextLevel = readonly [price: string, qty: string];
 
+/** What an exchange tells of a contract. A liquidation's `side` is that of the order that closed the position. */
+export type StatisticText = { readonly timeMs: number } & (
+  | { readonly kind: "markPrice"; readonly price: string }
+  | { readonly kind: "fundingRate"; readonly rate: string; readonly nextMs: number }
+  | { readonly kind: "liquidation"; readonly side: "buy" | "sell"; readonly price: string; readonly qty: string }
+);
+
 /** What a line passes on, as JSON. Quantities are in the base asset. */
 export type FeedText =
   | { readonly kind: "heartbeat" }
+  | StatisticText
   | ({ readonly sequence: number; readonly timeMs?: number | undefined } & (
       | {
           readonly kind: "bookSnapshot" | "bookDelta";
@@ -34,7 +42,8 @@ export function readFeedText(
 ): readonly FeedMessage[] | "unreadable" {
   const message = JSON.parse(text) as FeedText;
   if (message.kind === "heartbeat") return [];
-  const { sequence, timeMs } = message;
+  const { timeMs } = message;
+  const sequence = "sequence" in message ? message.sequence : 0;
   const eventNs = timeMs === undefined ? receiveNs : timeMs * 1e6 - epochNs;
   const head = {
     market,
@@ -45,6 +54,18 @@ export function readFeedText(
     previousSequence: 0,
     checksum: undefined,
   };
+  if (message.kind === "fundingRate")
+    return [{ ...head, kind: "fundingRate", rate: Number(message.rate), nextNs: message.nextMs * 1e6 - epochNs }];
+  if (message.kind === "markPrice")
+    return [{ ...head, kind: "markPrice", markTicks: Number(message.price) / Number(tick.text) }];
+  if (message.kind === "liquidation") {
+    // A bankruptcy price may lie between two ticks.
+    const priceTicks = Math.round(Number(message.price) / Number(tick.text));
+    const qtyLots = lotsOf(message.qty, lot);
+    // One that the grids cannot hold is left out, since refused messages count against the book's provider.
+    if (qtyLots <= 0 || priceTicks === 0 || priceTicks > PRICE_TICKS_MAX) return [];
+    return [{ ...head, kind: "liquidation", side: Side[message.side], priceTicks, qtyLots }];
+  }
   if (message.kind === "trade") {
     const { tradeId, firstSequence, price, qty, taker } = message;
     const [priceTicks, qtyLots] = [ticksOf(price, tick), lotsOf(qty, lot)];

@@ -122,9 +122,12 @@ export class FeedProvider {
     return host.nowNs - this.#asOfNs[market] > policy.ageNsMax;
   }
 
-  onMessage({ market, eventNs, receiveNs }: FeedMessage): void {
+  onMessage({ kind, market, eventNs, receiveNs }: FeedMessage): void {
     this.connection.onReceived(receiveNs);
-    this.#asOfNs[market] = receiveNs - this.quality.onMessage(eventNs, receiveNs);
+    // Exchanges send these on other sockets, and liquidations seconds late, so they tell nothing of the book's age.
+    if (kind === "markPrice" || kind === "fundingRate" || kind === "liquidation")
+      this.quality.onMessage(receiveNs, receiveNs);
+    else this.#asOfNs[market] = receiveNs - this.quality.onMessage(eventNs, receiveNs);
   }
 
   /** Whether all books that the market's followers want are whole. */

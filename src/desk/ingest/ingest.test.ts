@@ -149,13 +149,21 @@ test("a restarted venue is accepted although its sequence numbers and clock were
 });
 
 test("a halted market's status is polled even while other data arrives", () => {
-  const { rig, take } = listen(["status", "marks"]);
+  const { rig, take } = listen(["status", "ticker"]);
   const { line, subscribed } = rig;
   const refreshes = (status: "trading" | "halted"): number => {
     take({ ...head(0), eventNs: line.nowNs, receiveNs: line.nowNs, kind: "status", status });
     subscribed.length = 0;
     for (const endNs = line.nowNs + NS_PER_MINUTE; line.nowNs < endNs; line.runUntil(line.nowNs + NS_PER_SECOND))
-      take({ ...head(0), eventNs: line.nowNs, receiveNs: line.nowNs, kind: "markPrice", markTicks: 100 });
+      take({
+        ...head(0),
+        eventNs: line.nowNs,
+        receiveNs: line.nowNs,
+        kind: "ticker",
+        lastTicks: 100,
+        volumeLots: 1,
+        vwapTicks: 100,
+      });
     return subscribed.length;
   };
   expect(refreshes("trading")).toBe(0);

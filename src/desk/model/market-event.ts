@@ -1,4 +1,5 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 
 /** Fields common to all market events. */
@@ -95,6 +96,9 @@ export interface BarEvent extends MarketEventHead {
   readonly closeTicks: Ticks;
   readonly volumeLots: number;
 }
+
+/** A mark price counts as unknown once it is older than this: its stream may have failed beside a sound book. */
+export const MARK_AGE_NS_MAX: Nanos = 30 * NS_PER_SECOND;
 
 /** The price at which the venue values positions; between ticks. */
 export interface MarkPriceEvent extends MarketEventHead {

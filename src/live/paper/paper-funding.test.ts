@@ -95,6 +95,7 @@ test("longs pay and shorts receive each rate once, at the mark price if there is
   await trade("buy", "3");
   await runTo(3);
   await trade("sell", "5");
+  await runTo(4);
   see({ kind: "markPrice", markTicks: 150 });
   await runTo(5);
   await trade("buy", "2");
@@ -106,6 +107,15 @@ test("longs pay and shorts receive each rate once, at the mark price if there is
   expect((await connector.holdings()).balances).toMatchObject([{ total: "990" }]);
   expect([exchange.reads, reads < 25]).toEqual([reads, true]);
   expect([caveats, notices, connector.fundingWarnings()]).toEqual([undefined, [], []]);
+});
+
+test("a mark price whose stream has stopped gives way to the middle of the book", async () => {
+  const { trade, paid, see } = await startDesk(openExchange());
+  await trade("buy", "3");
+  await runTo(1.99);
+  see({ kind: "markPrice", markTicks: 150 });
+  await runTo(3);
+  expect(await paid()).toEqual(["2h: -3"]);
 });
 
 test("a rate that is listed late is paid on the position that was held when it was due", async () => {

@@ -5,6 +5,8 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import { errorMessage } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { unitsText } from "../../core/units-text.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { MARK_AGE_NS_MAX } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
 import type { PaperAccount } from "./paper-account.ts";
 import { closeBeforePayment, summedByDueTime } from "../../connectors/funding-times.ts";
@@ -33,7 +35,7 @@ export interface PaperFundingParts {
 
 interface Perpetual {
   readonly book: FollowedBook;
-  markTicks?: number;
+  mark?: { readonly ticks: number; readonly seenMs: number };
   /** Nothing is read before this time. */
   readMs: number;
   /** Why its last read failed. */
@@ -73,7 +75,7 @@ export class PaperFunding {
 
   onMark(symbol: string, markTicks: number): void {
     const perpetual = this.#perpetuals.get(symbol);
-    if (perpetual !== undefined) perpetual.markTicks = markTicks;
+    if (perpetual !== undefined) perpetual.mark = { ticks: markTicks, seenMs: Date.now() };
   }
 
   close(): void {
@@ -159,12 +161,13 @@ export class PaperFunding {
   }
 }
 
-/** The mark price where the feed has one, or else the middle of the book. Undefined while the feed is lost. */
-function presentPrice({ book, markTicks }: Perpetual): string | undefined {
+/** The mark price where the feed has a fresh one, or else the middle of the book. Undefined while the feed is lost. */
+function presentPrice({ book, mark }: Perpetual): string | undefined {
   const bid = book.levels(Side.buy, 1).at(0);
   const ask = book.levels(Side.sell, 1).at(0);
   if (bid === undefined || ask === undefined) return undefined;
-  return formatOnGrid(Math.round(markTicks ?? (bid.priceTicks + ask.priceTicks) / 2), book.instrument.tick);
+  const isFresh = mark !== undefined && (Date.now() - mark.seenMs) * NS_PER_MILLISECOND <= MARK_AGE_NS_MAX;
+  return formatOnGrid(Math.round(isFresh ? mark.ticks : (bid.priceTicks + ask.priceTicks) / 2), book.instrument.tick);
 }
 
 function nextReadMs(nowMs: number, stepMs: number): number {

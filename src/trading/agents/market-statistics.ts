@@ -2,7 +2,7 @@ import type { MarketStanding } from "../../agents/agent-account.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_HOUR, NS_PER_MINUTE } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { MarketEvent } from "../../desk/model/market-event.ts";
+import { MARK_AGE_NS_MAX, type MarketEvent } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
 
 interface Minute {
@@ -15,8 +15,8 @@ interface Minute {
 export class MarketStatistics implements DeskObserver {
   readonly #nowNs: () => Nanos;
   readonly #startNs: Nanos;
-  readonly #marks = new Map<number, number>();
-  readonly #funding = new Map<number, MarketStanding["funding"]>();
+  readonly #marks = new Map<number, { readonly markTicks: number; readonly seenNs: Nanos }>();
+  readonly #funding = new Map<number, { readonly rate: number; readonly nextNs: Nanos }>();
   readonly #liquidated = new Map<number, Minute[]>();
 
   constructor(nowNs: () => Nanos) {
@@ -25,7 +25,8 @@ export class MarketStatistics implements DeskObserver {
   }
 
   onMarketEvent(event: MarketEvent): void {
-    if (event.kind === "markPrice") this.#marks.set(event.market, event.markTicks);
+    if (event.kind === "markPrice")
+      this.#marks.set(event.market, { markTicks: event.markTicks, seenNs: this.#nowNs() });
     if (event.kind === "fundingRate") this.#funding.set(event.market, { rate: event.rate, nextNs: event.nextNs });
     if (event.kind !== "liquidation") return;
     const minutes = this.#lastHour(event.market);
@@ -36,12 +37,23 @@ export class MarketStatistics implements DeskObserver {
 
   /** Liquidations are left out until there has been one, since not every venue publishes them. */
   of(market: number): Pick<MarketStanding, "markTicks" | "funding" | "liquidated"> {
-    const known = { markTicks: this.#marks.get(market), funding: this.#funding.get(market) };
+    const known = { markTicks: this.#freshMarkOf(market), funding: this.#comingFundingOf(market) };
     if (!this.#liquidated.has(market)) return known;
     const sum = (side: "longLots" | "shortLots"): number =>
       this.#lastHour(market).reduce((lots, minute) => lots + minute[side], 0);
     const sinceNs = Math.max(this.#startNs, this.#minuteNs - NS_PER_HOUR);
     return { ...known, liquidated: { sinceNs, longLots: sum("longLots"), shortLots: sum("shortLots") } };
+  }
+
+  #freshMarkOf(market: number): number | undefined {
+    const mark = this.#marks.get(market);
+    return mark !== undefined && this.#nowNs() - mark.seenNs <= MARK_AGE_NS_MAX ? mark.markTicks : undefined;
+  }
+
+  /** A rate whose time has passed is no longer the next one. */
+  #comingFundingOf(market: number): MarketStanding["funding"] {
+    const funding = this.#funding.get(market);
+    return funding !== undefined && funding.nextNs >= this.#nowNs() ? funding : undefined;
   }
 
   get #minuteNs(): Nanos {

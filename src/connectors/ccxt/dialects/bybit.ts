@@ -18,6 +18,7 @@ import { cannotTrade } from "../key-permissions.ts";
 import { leastQty } from "../listing.ts";
 import { allPages } from "../pages.ts";
 import { BybitOrders, executionRow, orderRow, TRADES } from "./bybit-orders.ts";
+import { BYBIT_STATISTICS } from "./bybit-statistics.ts";
 
 const RECV_WINDOW_MS = 5_000;
 const LIQUIDATION = "LIQUIDATION";
@@ -105,6 +106,7 @@ export const BYBIT: Dialect = {
     return left === null || limit === null ? undefined : { share: 1 - Number(left) / Number(limit), forMs: 1_000 };
   },
   depth: 200,
+  statistics: BYBIT_STATISTICS,
   continuity() {
     let last = NaN;
     return ({ topic = "", type, data }: Frame<{ readonly u: number }>) => {

@@ -18,6 +18,7 @@ import type { Dialect, Params } from "../dialect.ts";
 import { cannotTrade } from "../key-permissions.ts";
 import { isDelisted, leastQty } from "../listing.ts";
 import { closingOf, fillRow, LIQUIDATION_TRADES, OkxOrders, orderRow } from "./okx-orders.ts";
+import { OKX_STATISTICS } from "./okx-statistics.ts";
 
 /** The bills of trades, deliveries, liquidations, funding and deleveraging. */
 const OF_POSITION = new Set(["2", "3", "5", "8", "9"]);
@@ -91,6 +92,7 @@ export const OKX: Dialect = {
     };
   },
   tradeIds: ({ info }) => Number((info as Params)["count"] ?? 1),
+  statistics: OKX_STATISTICS,
 };
 
 /** Reads OKX's own rows: ccxt gives streamed fees the wrong sign, and counts unrealized profit into balances. */

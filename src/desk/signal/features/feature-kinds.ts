@@ -1,3 +1,4 @@
+import { MARK_AGE_NS_MAX } from "../../model/market-event.ts";
 import type { Nanos } from "../../../core/units.ts";
 import { NS_PER_SECOND } from "../../../core/units.ts";
 import type { Feature } from "./feature.ts";
@@ -157,9 +158,10 @@ const table = {
   markPrice: {
     reads: "statistics",
     unit: "ticks",
-    meaning: "By which the venue values positions.",
+    meaning: "By which the venue values positions. Unknown after 30 s without a new one.",
     takes: {},
-    create: () => new StatisticsFeature((event) => (event.kind === "markPrice" ? event.markTicks : undefined)),
+    create: () =>
+      new StatisticsFeature((event) => (event.kind === "markPrice" ? event.markTicks : undefined), MARK_AGE_NS_MAX),
   },
   fundingRate: {
     reads: "statistics",

@@ -206,7 +206,10 @@ function naiveValues(events: readonly Event[], nowNs: number): Record<FeatureKin
     bollingerUpper: lastOf(new BollingerBands(LENGTH, 2))?.upper ?? Number.NaN,
     bollingerLower: lastOf(new BollingerBands(LENGTH, 2))?.lower ?? Number.NaN,
     atr: atr.getResult() ?? Number.NaN,
-    markPrice: events.findLast((event) => event.kind === "markPrice")?.markTicks ?? Number.NaN,
+    markPrice:
+      events
+        .filter(({ receiveNs }) => nowNs - receiveNs <= 30 * NS_PER_SECOND)
+        .findLast((event) => event.kind === "markPrice")?.markTicks ?? Number.NaN,
     fundingRate: events.findLast((event) => event.kind === "fundingRate")?.rate ?? Number.NaN,
     dayVolume: ticker?.volumeLots ?? Number.NaN,
     dayVwap: ticker?.vwapTicks ?? Number.NaN,

@@ -34,7 +34,7 @@ export class MarketFeatures {
 
   onStatistics(event: MarketEvent, nowNs: Nanos): void {
     this.#advance(nowNs);
-    for (const feature of this.#features) feature.onStatistics?.(event);
+    for (const feature of this.#features) feature.onStatistics?.(event, nowNs);
   }
 
   setBlind(isBlind: boolean, nowNs: Nanos): void {
@@ -44,7 +44,8 @@ export class MarketFeatures {
 
   valueAt(place: number, nowNs: Nanos): number {
     this.#stepsOf[place]?.advance(nowNs);
-    return this.#features[place].value;
+    const { value, expiresNs = Infinity } = this.#features[place];
+    return nowNs > expiresNs ? Number.NaN : value;
   }
 
   #advance(nowNs: Nanos): void {
