@@ -161,7 +161,11 @@ export const PARTS: readonly Part[] = [
     tier: "full",
     own: ["src/lab/fleet", "src/live/bus", "src/live/standby", "src/store/s3", "ops", "test/fleet", "test/fix"],
   },
-  { name: "kafka", tier: "full", own: ["src/live/bus", "test/kafka"] },
+  {
+    name: "kafka",
+    tier: "full",
+    own: ["src/live/bus", "src/cli/inspect/export-follow.ts", "docs/reference/master-book.md", "test/kafka"],
+  },
   { name: "browser", tier: "full", own: ["web", "src/dashboard", "test/browser"] },
   { name: "model", tier: "full", own: ["src/llm", "test/real-model"] },
   { name: "ppo", tier: "full", own: ["src/lab/environments", "python/src/tradeswarm/envs"] },

@@ -11,7 +11,7 @@ export default ({ market }) => ({
   onBar(agent) {
     console.log("This must not get into the log.");
     if (agent.orders.length > 0) return;
-    if (agent.holding(market).qty === 0) return void agent.buy(market, { qty: 0.01, exits: { stopLoss: "2%" } });
+    if (agent.holding(market).qty === 0) return void agent.buy(market, { qty: 0.01, exits: { stopLoss: "2%" }, tag: "in" });
     agent.close(market);
     agent.buy(market, { qty: 1e-9 });
   },
@@ -36,6 +36,9 @@ test("a live swarm that was killed and runs on gives its log and its features", 
   const hasTraded = (epoch: number): Promise<unknown> =>
     eventually(() => expect(ownFills().filter((fill) => fill["epoch"] === epoch).length).toBeGreaterThan(5));
   await hasTraded(1);
+  const follower = place.start("export", "desk", "--follow");
+  let followed = "";
+  follower.child.stdout?.on("data", (text: string) => (followed += text));
   const { pid } = JSON.parse(readFileSync(place.file("desk/heartbeat.json"), "utf8")) as { pid: number };
   process.kill(pid, "SIGKILL");
   await hasTraded(2);
@@ -60,6 +63,28 @@ test("a live swarm that was killed and runs on gives its log and its features", 
       expect(rows).toContainEqual(expect.objectContaining({ kind, strategy, epoch: 2, basis: "replay" }));
   expect(Date.now() - Date.parse(String(rows[0]["utc"]))).toBeLessThan(600_000);
 
+  const keysOf = (fills: Row[]): unknown[] => fills.flatMap(({ key }) => key ?? []).toSorted();
+  await eventually(() => expect(keysOf(rowsIn(followed))).toEqual(keysOf(rows)));
+  expect(new Set(keysOf(rows)).size).toBe(ownFills().length);
+  follower.child.kill("SIGINT");
+  await follower.ended;
+
+  const [, code] = /in place of (\w+)/.exec((await place.run("adopt", "ann.mjs", "--desk", "desk")).stdout) ?? [];
+  expect(rows.filter(({ kind }) => kind === "deskStarted")).toMatchObject([1, 2].map((epoch) => ({ epoch, code })));
+  const withData = rowsIn((await place.run("export", "desk", "--market-data")).stdout);
+  expect(withData.filter(({ source }) => source !== "delivery")).toEqual(rows);
+  const entries = withData.flatMap((row, at) => (row["kind"] === "submitOrder" && row["tag"] === "in" ? at : []));
+  expect(entries.length).toBeGreaterThan(3);
+  for (const at of entries) {
+    const before = withData.slice(0, at);
+    // A quote may be on its way into the desk while a bar closes.
+    const quotes = before.filter(({ kind }) => kind === "quote").slice(-3);
+    const { bidPrice, askPrice, by } = withData[at];
+    expect(quotes).toContainEqual(expect.objectContaining({ bidPrice, askPrice }));
+    expect(before.findLast((row) => row["kind"] === "bar" && row["by"] === by)).toHaveProperty("lastPrice");
+    expect(withData[at]).toMatchObject({ code, mode: "live" });
+  }
+
   expect(await place.json("features", "desk", "--out", "all.parquet")).toMatchObject({ features: 1, sessions: 2 });
   const samples = await parquetReadObjects({ file: await asyncBufferFromFile(place.file("all.parquet")) });
   const last = samples[samples.length - 1];
@@ -67,6 +92,16 @@ test("a live swarm that was killed and runs on gives its log and its features", 
   expect(Date.now() - Number(last["utc"])).toBeLessThan(600_000);
 
   rmSync(place.file("desk/results/session-1.ndjson.gz"));
+  rmSync(place.file("desk/results/code"), { recursive: true });
+  const termsOf = (log: Row[]): string[] =>
+    log
+      .filter(({ kind, tag, epoch }) => kind === "submitOrder" && tag === "in" && epoch === 2)
+      .map((row) => [row["timeNs"], row["code"], row["bidPrice"], row["askPrice"]].join());
+  const unreplayed = rowsIn((await place.run("export", "desk")).stdout);
+  expect(unreplayed.filter(({ basis }) => basis === "replay")).toEqual([]);
+  expect(termsOf(unreplayed)).toEqual(termsOf(rows));
+  expect(unreplayed[0]).toEqual(rows[0]);
+  place.write("ann.mjs", MEMBER);
   const trimmed = await place.run("features", "desk/results", "--out", "rest.parquet", "--json");
   const { rows: left, gaps } = JSON.parse(trimmed.stdout) as { rows: number; gaps: unknown };
   expect({ code: trimmed.code, gaps }).toMatchObject({ code: 3, gaps: [{ epoch: 1, kind: "trimmed" }] });

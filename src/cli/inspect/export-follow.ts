@@ -20,7 +20,7 @@ import { openTapes, type TapedResults } from "./desk-tapes.ts";
 import type { ExportCommandOptions } from "./export-options.ts";
 
 const POLL_MS = 50;
-/** A desk that is started with another `--results` writes its fills elsewhere. */
+/** A paper desk's folder names the run that has its results, which may be another one after a restart. */
 const FOLDER_CHECK_MS = 1_000;
 
 /** Ends only when its reader does, or by a signal. @returns the exit code */
