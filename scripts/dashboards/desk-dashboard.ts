@@ -3,6 +3,7 @@ import { chart, countOf, line, of, orNone, perSecond, row, stat } from "./panels
 
 const PORTFOLIO = 'scope="portfolio"';
 const STRATEGY = 'scope="strategy"';
+const OF_PORTFOLIO_LIMITS = "It moves with the owner's other coins too. Only limits of the scope `portfolio` count it.";
 
 /** A desk's status: first what needs an operator, then the money, then the desk's dependencies. */
 export const DESK_DASHBOARD: Dashboard = {
@@ -52,20 +53,34 @@ export const DESK_DASHBOARD: Dashboard = {
     },
 
     row("Money"),
-    stat("Equity", "locale", of("equity", PORTFOLIO), { help: "What the accounts at all venues are worth." }),
-    stat("Lost today", "locale", of("dailyLoss", PORTFOLIO), { help: "Since midnight of the desk's time." }),
-    stat("Drawdown", "locale", of("drawdown", PORTFOLIO), { help: "What is missing to the highest equity ever." }),
-    stat("Gross exposure", "locale", of("grossExposure", PORTFOLIO), { help: "All positions, long and short." }),
-    stat("Net exposure", "locale", of("netExposure", PORTFOLIO), { help: "Long positions less short ones." }),
-    stat("Fills nobody has claimed", "none", of("quarantined"), {
-      help: "They fit no order of the desk, and are in no strategy's books. `tradeswarm claim` gives them to an agent.",
-      warns: [1, 1],
+    stat("Equity", "locale", of("ownEquity"), {
+      help: "The desk's budget and its strategies' profit, without the owner's other coins.",
     }),
+    stat("Profit", "locale", `sum by (desk) (${of("profitParts")})`, {
+      help: "Since the desk's first start, at exit prices and after costs. `tradeswarm status` begins with it.",
+    }),
+    stat("Lost today", "locale", of("ownDailyLoss"), { help: "Of the equity, since midnight of the desk's time." }),
+    stat("Drawdown", "locale", of("ownDrawdown"), {
+      help: "What is missing to the highest equity. Of several strategies that are no swarm, it is the sum of theirs.",
+    }),
+    stat("Gross exposure", "locale", of("grossExposure", PORTFOLIO), { help: "The desk's positions, long and short." }),
+    stat("Net exposure", "locale", of("netExposure", PORTFOLIO), { help: "Long positions less short ones." }),
+    ...[
+      stat("Whole account", "locale", of("equity", PORTFOLIO), {
+        help: "What the accounts at all venues are worth, with the owner's other coins of the listed assets.",
+      }),
+      stat("Whole account: lost today", "locale", of("dailyLoss", PORTFOLIO), { help: OF_PORTFOLIO_LIMITS }),
+      stat("Whole account: drawdown", "locale", of("drawdown", PORTFOLIO), { help: OF_PORTFOLIO_LIMITS }),
+      stat("Fills nobody has claimed", "none", of("quarantined"), {
+        help: "They fit no order of the desk, and are in no strategy's books. `tradeswarm claim` gives them to an agent.",
+        warns: [1, 1],
+      }),
+    ].map((panel) => ({ ...panel, width: 6 })),
     chart("Result by strategy", "locale", [line(of("equity", STRATEGY), "{{of}}")], {
       help: "What each would have earned if it got out now, less its fees.",
     }),
     chart("Where it came from", "locale", [line(of("profitParts"), "{{strategy}} {{part}}")], {
-      help: "What is realized and unrealized, fees and funding: together each strategy's result.",
+      help: "What is realized and unrealized, fees, funding and the cost of models: together each strategy's result.",
     }),
     chart("Limits used", "percentunit", [line(of("limitUsed"), "{{scope}} {{of}} {{limit}}")], {
       help: "From 100 % on positions may only be reduced in that scope.",

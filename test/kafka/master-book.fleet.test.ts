@@ -23,16 +23,18 @@ const TOOLS = {
   "console-consumer": "consumer.ConsoleConsumer",
 };
 
+type Row = Record<string, string | undefined>;
+
 const place = new Workplace();
-const folderOf = (desk) => `desks/${desk}-live-binance`;
-const rowsIn = (text) =>
+const folderOf = (desk: string) => `desks/${desk}-live-binance`;
+const rowsIn = (text: string) =>
   text
     .split("\n")
     .slice(0, -1)
-    .map((line) => JSON.parse(line));
-const eventually = (check) => vi.waitFor(check, { timeout: 150_000, interval: 200 });
+    .map((line) => JSON.parse(line) as Row);
+const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 150_000, interval: 200 });
 
-function fillCount(desk) {
+function fillCount(desk: string) {
   const path = place.file(`${folderOf(desk)}/results/fills.ndjson`);
   return existsSync(path) ? rowsIn(readFileSync(path, "utf8")).length : 0;
 }
@@ -55,13 +57,13 @@ function installCommands() {
 }
 
 /** From the journal of the desk's local exchange, in which its client has no name. */
-async function fillsAtExchange(desk) {
+async function fillsAtExchange(desk: string) {
   const [journal] = globSync(place.file(`${folderOf(desk)}/.exchange/local/2*/journal.tsj`));
   const filter = ["--kind", "trade", "--source", "venue", "--instrument", "BTCUSDT", "--venue", "SPOT"];
   const { stdout } = await place.run("export", journal, ...filter);
   return rowsIn(stdout)
     .filter(({ agent }) => agent === undefined)
-    .map(({ tradeId, side, qty, price }) => `${desk} ${tradeId + 1} ${side} ${qty} ${price}`);
+    .map(({ tradeId, side, qty, price }) => `${desk} ${Number(tradeId) + 1} ${side} ${qty} ${price}`);
 }
 
 test("a topic has each of the exchange's fills once by its key, after kills of a desk, its export, a feed and the broker", async () => {
@@ -74,11 +76,11 @@ test("a topic has each of the exchange's fills once by its key, after kills of a
   const kafka = await new RealKafka().start();
   onTestFinished(() => kafka.close());
   const env = { ...process.env, KAFKA: kafka.address, PATH: `${place.file("bin")}:${process.env["PATH"]}` };
-  const shell = (line) => promisify(execFile)("bash", ["-c", line], { cwd: place.path, env });
+  const shell = (line: string) => promisify(execFile)("bash", ["-c", line], { cwd: place.path, env });
   const groups = new Set<number>();
-  const killGroup = (pid) => groups.delete(pid) && process.kill(-pid, "SIGKILL");
+  const killGroup = (pid: number) => groups.delete(pid) && process.kill(-pid, "SIGKILL");
   onTestFinished(() => groups.forEach((pid) => killGroup(pid)));
-  const startFeed = (line) => {
+  const startFeed = (line: string) => {
     const { pid = 0 } = spawn("bash", ["-c", `${line} wait`], {
       cwd: place.path,
       env,
@@ -105,7 +107,7 @@ test("a topic has each of the exchange's fills once by its key, after kills of a
   const written = fillCount("ann") + fillCount("bob");
   await eventually(async () => expect(await recordCount()).toBeGreaterThan(written));
 
-  const { pid } = JSON.parse(readFileSync(place.file(`${folderOf("ann")}/heartbeat.json`), "utf8"));
+  const { pid } = JSON.parse(readFileSync(place.file(`${folderOf("ann")}/heartbeat.json`), "utf8")) as { pid: number };
   process.kill(pid, "SIGKILL");
   killGroup(bobsFeed);
   await tradeOn();
@@ -123,7 +125,7 @@ test("a topic has each of the exchange's fills once by its key, after kills of a
   expect(atExchanges.length).toBeGreaterThan(30);
   await eventually(async () => {
     await shell(readBook);
-    const book = JSON.parse(readFileSync(place.file("book.json"), "utf8"));
+    const book = JSON.parse(readFileSync(place.file("book.json"), "utf8")) as Row[];
     const inBook = book.map(({ agent, fillId, side, qty, price }) => `${agent} ${fillId} ${side} ${qty} ${price}`);
     expect(inBook.toSorted()).toEqual(atExchanges.toSorted());
   });

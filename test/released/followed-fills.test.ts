@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { FillFollower } from "../../src/cli/inspect/export-follow.ts";
 import { PAPER_RUN_FILE } from "../../src/runs/kinds/run-files.ts";
+import type { FillRow } from "../../src/runs/summary/session-results.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
 const STORED = join(import.meta.dirname, "runs/live");
 const FILLS = place.file("live/results/fills.ndjson");
-const FIRST = JSON.parse(readFileSync(join(STORED, "results/fills.ndjson"), "utf8"));
+const FIRST = JSON.parse(readFileSync(join(STORED, "results/fills.ndjson"), "utf8")) as FillRow;
 const INNER = { clientOrderId: "", fillId: "0" };
 
 beforeEach(() => {
@@ -17,12 +18,13 @@ beforeEach(() => {
   cpSync(STORED, place.file("live"), { recursive: true });
 });
 
-const linesOf = (...changes) => changes.map((change) => `${JSON.stringify({ ...FIRST, ...change })}\n`).join("");
-const rowsIn = (text) =>
+const linesOf = (...changes: object[]) =>
+  changes.map((change) => `${JSON.stringify({ ...FIRST, ...change })}\n`).join("");
+const rowsIn = (text: string) =>
   text
     .split("\n")
     .slice(0, -1)
-    .map((line) => JSON.parse(line));
+    .map((line) => JSON.parse(line) as Record<"key" | "fillId" | "sequence", string>);
 
 async function follow(options = {}, run = "live/results") {
   const logs: string[] = [];
@@ -54,7 +56,7 @@ test("it prints the export's rows, each once, and no two fills share a key", asy
   expect(new Set(followed.map(({ key }) => key)).size).toBe(5);
   expect(followed[0]).toMatchObject({ fillId: "10", utc: "2026-12-28T10:32:17.121Z" });
   const { stdout } = await place.run("export", "live/results", "--kind", "fill");
-  expect(rowsIn(stdout).map(({ sequence: _, ...row }) => row)).toEqual(followed);
+  expect(rowsIn(stdout).map((row) => ({ ...row, sequence: undefined }))).toEqual(followed);
 });
 
 test("it resumes after each key without a gap, and refuses a key that the desk lacks", async () => {
@@ -80,7 +82,7 @@ test("a damaged line is named, and holds up no later fill", async () => {
   appendFileSync(FILLS, `\0\0\nnull\n{}\n${linesOf({ fillId: "11" })}`);
   const { nextIds, logs } = await follow();
   expect(await nextIds()).toEqual(["10", "11"]);
-  expect(logs).toEqual([2, 3, 4].map((line) => expect.stringContaining(`fills.ndjson:${line} is damaged`)));
+  expect(logs).toEqual([2, 3, 4].map((line): unknown => expect.stringContaining(`fills.ndjson:${line} is damaged`)));
 });
 
 test("the filters choose fills", async () => {

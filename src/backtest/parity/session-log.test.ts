@@ -12,7 +12,7 @@ import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { openSessions } from "./desk-sessions.ts";
 import { marketRowReader } from "./market-rows.ts";
-import { sessionLog } from "./session-log.ts";
+import { type LoggedRow, sessionLog } from "./session-log.ts";
 import { SessionRecorder } from "./session-recorder.ts";
 
 function scenarioOf(file: string, lots: number) {
@@ -53,7 +53,9 @@ async function record(folder: string, epoch: number, tag: string) {
 
 async function logOf(folder: string) {
   const [desk] = await openSessions(folder);
-  const rows = await Array.fromAsync(sessionLog(desk, { originMs: 0, hasMarketData: false, onGap: () => undefined }));
+  const rows: LoggedRow[] = [];
+  for await (const row of sessionLog(desk, { originMs: 0, hasMarketData: false, onGap: () => undefined }))
+    rows.push(row);
   return rows.filter(({ kind, by }) => kind === "deskStarted" || by === "bidder-1");
 }
 
@@ -69,7 +71,7 @@ test("each start says which code ran with which parameters, and its orders name 
   ];
   const whole = await logOf(folder);
   expect(whole).toMatchObject(expected("replay"));
-  expect([whole[0], whole[2]].map(({ value }) => JSON.parse(String(value)))).toMatchObject(
+  expect([whole[0], whole[2]].map(({ value }) => JSON.parse(String(value)) as unknown)).toMatchObject(
     hashes.map((sha256, at) => ({ files: [{ sha256 }], agents: [{ parameters: { lots: at + 1 } }] })),
   );
 

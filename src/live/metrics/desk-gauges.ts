@@ -1,5 +1,6 @@
 import type { Desk } from "../../trading/desk.ts";
 import type { Metrics } from "./create-metrics.ts";
+import { ownMoneyOf } from "../../desk/monitor/own-money.ts";
 import { lossLimit } from "../../desk/risk/loss-limit.ts";
 
 /** Reads a desk's state on each scrape, at no cost to the desk in between. */
@@ -46,6 +47,10 @@ export function clearGauges({
 function readScopes({ name: desk, path, monitor }: Desk, metrics: Metrics): void {
   const { scopes, valuation, listing } = path.risk.desk;
   const units = 10 ** listing.assets.assets[valuation.reportingAsset].decimals;
+  const own = ownMoneyOf(path.risk.desk);
+  metrics.ownEquity.set({ desk }, own.equityUnits / units);
+  metrics.ownDailyLoss.set({ desk }, own.dailyLossUnits / units);
+  metrics.ownDrawdown.set({ desk }, own.drawdownUnits / units);
   for (const scope of scopes.all) {
     const labels = { desk, scope: scope.kind, of: scope.name };
     const { equityUnits, drawdownUnits, dailyLossUnits } = monitor.standings.resultOf(scope);
@@ -83,6 +88,8 @@ function readProfit({ name: desk, roster, equity, path }: Desk, metrics: Metrics
     const parts = { realized: realizedUnits, unrealized: unrealizedUnits, fees: 0 - feeUnits, funding: fundingUnits };
     for (const [part, amount] of Object.entries(parts))
       metrics.profitParts.inc({ desk, strategy, part }, amount / units);
+    const modelUnits = equity.expensesOf(agent);
+    if (modelUnits !== 0) metrics.profitParts.inc({ desk, strategy, part: "models" }, (0 - modelUnits) / units);
   }
 }
 

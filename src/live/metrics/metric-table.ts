@@ -139,6 +139,24 @@ export const METRICS = {
     help: "Mean move of the price within an intent's horizon, in its direction, in basis points",
   },
   // What it has.
+  ownEquity: {
+    name: "tradeswarm_own_equity",
+    type: "gauge",
+    labels: ["desk"],
+    help: "The desk's budget and its strategies' profit, without the owner's other coins; without a budget, the accounts are the capital",
+  },
+  ownDailyLoss: {
+    name: "tradeswarm_own_daily_loss",
+    type: "gauge",
+    labels: ["desk"],
+    help: "What the desk's strategies have lost together since the day began",
+  },
+  ownDrawdown: {
+    name: "tradeswarm_own_drawdown",
+    type: "gauge",
+    labels: ["desk"],
+    help: "What the desk's strategy or swarm lacks to its highest equity; of several strategies that are no swarm, the sum",
+  },
   equity: {
     name: "tradeswarm_equity",
     type: "gauge",
@@ -149,7 +167,7 @@ export const METRICS = {
     name: "tradeswarm_profit",
     type: "gauge",
     labels: ["desk", "strategy", "part"],
-    help: "Where a strategy's profit came from: realized, unrealized, fees (below 0 where paid) and funding add up to it",
+    help: "Where a strategy's profit came from: realized, unrealized, fees (below 0 where paid), funding and models add up to it",
   },
   drawdown: {
     name: "tradeswarm_drawdown",
