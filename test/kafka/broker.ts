@@ -51,9 +51,13 @@ export class RealKafka extends RealServer {
     const file = join(this.folder, "server.properties");
     const settings = Object.entries({ ...(await this.defaults()), ...this.settings });
     writeFileSync(file, settings.map(([name, value]) => `${name}=${value}\n`).join(""));
-    if (!existsSync(join(this.folder, "data")))
-      await promisify(execFile)("java", [...java, "kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file]);
+    const format = ["kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", file, ...this.formatFlags()];
+    if (!existsSync(join(this.folder, "data"))) await promisify(execFile)("java", [...java, ...format]);
     return ["java", ...java, "kafka.Kafka", file];
+  }
+
+  protected formatFlags(): string[] {
+    return [];
   }
 
   protected async defaults(): Promise<RealKafka["settings"]> {

@@ -200,7 +200,8 @@ function busRows({ bus }: DeskStatus): string[][] {
   if (bus.broker !== null) return [["bus", `DOWN: ${bus.broker}; ${bus.inOutage}`]];
   const desks = Object.entries(bus.desks).map(([name, problem]) => `${name}: ${problem ?? "heard"}`);
   const notKept = bus.notKept === undefined ? [] : [`keeps no signals: ${bus.notKept}`];
-  return [["bus", ["up", ...desks, ...notKept].join("; ")]];
+  const skipped = bus.skipped === undefined ? [] : [`skipped as not ours: ${bus.skipped}`];
+  return [["bus", ["up", ...desks, ...notKept, ...skipped].join("; ")]];
 }
 
 function pairRows({ pairProblems }: DeskStatus): string[][] {

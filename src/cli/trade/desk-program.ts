@@ -152,7 +152,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(sharedOption("supervise"))
     .addOption(sharedOption("noSupervise"))
     .option("--standby", "run as a standby for the desk in the same folder, and take over if it dies")
-    .option("--bus <url>", "share signals, notes and messages over NATS or Redis (default: TRADESWARM_BUS)")
+    .option("--bus <url>", "share signals, notes and messages over NATS, Redis or Kafka (default: TRADESWARM_BUS)")
     .option("--traces <url>", "send a trace of each order to an OpenTelemetry collector, such as http://collector:4318")
     .option("--peer <host:port>", "the desk's other host: one of the two trades, the other copies its journal", address)
     .addOption(sharedOption("listen", "with --peer: address to listen on for the other host"))

@@ -1,6 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import type { OpenBusLink } from "../../live/bus/bus-link.ts";
 import { busAddress } from "../../live/bus/bus-link.ts";
+import { kafkaAddress } from "../../live/bus/kafka/kafka-address.ts";
 import type { DeskProcess } from "../../live/desk/desk-process.ts";
 import { withOptionalPackages } from "../../store/optional-package.ts";
 import { redisAddress } from "../../store/redis-address.ts";
@@ -31,7 +32,21 @@ export async function loadBus(
     );
     return (options) => new RedisLink(redis, options);
   }
-  const address = busAddress(url, process.env["TRADESWARM_BUS_CREDENTIALS"] || undefined);
+  const credentialsFile = process.env["TRADESWARM_BUS_CREDENTIALS"] || undefined;
+  if (url.startsWith("kafka")) {
+    const kafka = kafkaAddress(url);
+    if (credentialsFile !== undefined)
+      throw new UserError(
+        "TRADESWARM_BUS_CREDENTIALS is for NATS. Kafka's login goes into its address: kafkas://user:password@host",
+      );
+    const { KafkaLink } = await withOptionalPackages(
+      "--bus",
+      ["@platformatic/kafka"],
+      () => import("../../live/bus/kafka/kafka-link.ts"),
+    );
+    return (options) => new KafkaLink(kafka, options);
+  }
+  const address = busAddress(url, credentialsFile);
   const { NatsLink } = await withOptionalPackages(
     "--bus",
     ["@nats-io/transport-node"],

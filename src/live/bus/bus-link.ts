@@ -5,6 +5,9 @@ import { serverList } from "../../store/server-list.ts";
 /** The brokers' clients would buffer without a limit. */
 export const UNCONFIRMED_BYTES_MAX = 4 * 2 ** 20;
 
+/** The most signals that a desk takes from a broker when it connects. */
+export const SIGNALS_KEPT_MAX = 65_536;
+
 /** The problem of a link until its first attempt to connect has ended. */
 export const CONNECTING = "not connected yet";
 
@@ -30,6 +33,8 @@ export interface BusLinkOptions {
   readonly onMessage: (sender: string, bytes: Uint8Array) => void;
   /** Called after each connection with what the broker has kept. Its sender may be long gone. */
   readonly onKept: (sender: string, bytes: Uint8Array) => void;
+  /** Called for what no desk can have written, such as a record without a sender. */
+  readonly onUnreadable: (detail: string) => void;
   /** Called each time that it begins to work, and never from within a call to the link. */
   readonly onUp: () => void;
 }
@@ -48,7 +53,7 @@ export interface BusAddress {
 /** @throws {UserError} that does not repeat the text, in which a password could be anywhere */
 export function busAddress(text: string, credentialsFile?: string): BusAddress {
   const malformed = new UserError(
-    "--bus: expected nats://[user:password@ or token@]host[:port][,host…], tls://… or redis://…, with the credentials percent-encoded",
+    "--bus: expected nats://[user:password@ or token@]host[:port][,host…], tls://…, redis://… or kafka://…, with the credentials percent-encoded",
   );
   const urls = serverList(text);
   if (urls === undefined || !/^(?:nats|tls):$/.test(urls[0].protocol)) throw malformed;

@@ -62,6 +62,8 @@ interface OtherDesk {
 
 /** One desk on the bus: sends its signals, notes and peer messages, and checks those of the others. */
 export class BusMember implements PeerCarrier {
+  /** How many messages were unreadable or from no desk of the scenario. */
+  skipped = 0;
   readonly #options: BusMemberOptions;
   readonly #link: BusLink;
   readonly #directory: PeerDirectory;
@@ -89,6 +91,7 @@ export class BusMember implements PeerCarrier {
       sender: tokenOf(desk),
       onMessage: (sender, bytes) => this.#take(sender, bytes),
       onKept: (sender, bytes) => this.#takeKept(sender, bytes),
+      onUnreadable: (detail) => this.#skip("the bus", "unreadable", detail),
       onUp: () => {
         this.#connection++;
         this.#owesSignals = true;
@@ -158,14 +161,14 @@ export class BusMember implements PeerCarrier {
   #take(sender: string, bytes: Uint8Array): void {
     const { counts, originUnixMs } = this.#options;
     const other = this.#others.get(sender);
-    if (other === undefined) return counts.drop("the bus", "forged", `the scenario has no other desk ${sender}`);
+    if (other === undefined) return this.#skip("the bus", "forged", `the scenario has no other desk ${sender}`);
     for (let at = 0; at < bytes.length; at += 1_024)
       if (!other.rate.admits(performance.now()))
         return counts.drop(other.name, "flood", `more than ${MESSAGES_PER_SECOND_MAX} messages a second on the bus`);
     const envelope = readEnvelope(bytes);
     if (typeof envelope === "string") {
       other.whySilent = printable(`unreadable: ${envelope}`.slice(0, 200));
-      return counts.drop(other.name, "unreadable", envelope);
+      return this.#skip(other.name, "unreadable", envelope);
     }
     if (!isFirstDelivery(other, envelope)) return undefined;
     other.silentBeats = 0;
@@ -180,11 +183,11 @@ export class BusMember implements PeerCarrier {
 
   /** It is no sign of life, and comes out of sequence. The pool knows whether it has the signal or a later one. */
   #takeKept(sender: string, bytes: Uint8Array): void {
-    const { counts, originUnixMs } = this.#options;
+    const { originUnixMs } = this.#options;
     const other = this.#others.get(sender);
     const envelope = readEnvelope(bytes);
-    if (other === undefined) counts.drop("the bus", "forged", `the scenario has no other desk ${sender}`);
-    else if (typeof envelope === "string") counts.drop(other.name, "unreadable", envelope);
+    if (other === undefined) this.#skip("the bus", "forged", `the scenario has no other desk ${sender}`);
+    else if (typeof envelope === "string") this.#skip(other.name, "unreadable", envelope);
     else {
       const body = shifted(envelope.body, (envelope.originUnixMs - originUnixMs) * NS_PER_MILLISECOND);
       if (body.kind === "signal") this.#deliver(other.name, body);
@@ -193,14 +196,14 @@ export class BusMember implements PeerCarrier {
 
   /** Notes and peer messages from before this process started are ignored: its predecessor may have had them. */
   #deliver(from: string, body: Exclude<BusBody, { kind: "heartbeat" }>): void {
-    const { scenario, desk, counts, startNs } = this.#options;
+    const { scenario, desk, startNs } = this.#options;
     if (body.kind === "note") {
       const { topic, content, sentNs } = body;
       if (sentNs >= startNs) this.#enter(from, { kind: "note", from, note: { topic, content, sentNs } });
       return;
     }
     const agent = (body.kind === "peer" ? body.message : body.signal).from;
-    if (this.#directory.hostOf(agent) !== from) counts.drop(from, "forged", `it wrote as ${JSON.stringify(agent)}`);
+    if (this.#directory.hostOf(agent) !== from) this.#skip(from, "forged", `it wrote as ${JSON.stringify(agent)}`);
     else if (body.kind === "peer") {
       const isForUs = this.#directory.members(body.message.to).some((name) => this.#directory.hostOf(name) === desk);
       if (isForUs && body.message.sentNs >= startNs) this.#receive?.(body.message);
@@ -208,8 +211,13 @@ export class BusMember implements PeerCarrier {
       const { venue, symbol, madeNs } = body.signal;
       const listed = scenario.venues.find(({ name }) => name === venue)?.instruments ?? [];
       if (listed.some((each) => each.symbol === symbol)) this.#enter(from, { ...body, isNew: madeNs >= startNs });
-      else counts.drop(from, "unreadable", `a signal about ${symbol} at ${venue}, which ${desk} does not trade`);
+      else this.#skip(from, "unreadable", `a signal about ${symbol} at ${venue}, which ${desk} does not trade`);
     }
+  }
+
+  #skip(from: string, cause: "forged" | "unreadable", detail: string): void {
+    this.skipped++;
+    this.#options.counts.drop(from, cause, detail);
   }
 
   #enter(from: string, input: BusInput): void {

@@ -40,6 +40,8 @@ export interface DeskBusOptions {
 export interface BusStatus extends BusProblems {
   /** What the desk's limits say about an outage. */
   readonly inOutage: string;
+  /** How many messages were unreadable or from no desk of the scenario. It is left out while there are none. */
+  readonly skipped?: number;
 }
 
 /** Joins a desk's process to the bus, and applies the desk's limits when the bus fails. */
@@ -76,7 +78,8 @@ export class DeskBus {
   get status(): BusStatus {
     const { otherwise, outageMax } = this.#limits;
     const when = otherwise === "trade" ? "" : ` after ${formatDuration(outageMax)}, until tradeswarm resume`;
-    return { ...this.member.problems, inOutage: `the desk ${CONDUCT[otherwise]}${when}` };
+    const { problems, skipped } = this.member;
+    return { ...problems, inOutage: `the desk ${CONDUCT[otherwise]}${when}`, ...(skipped > 0 && { skipped }) };
   }
 
   close(): void {

@@ -6,7 +6,7 @@ import type { RedisAddress } from "../../store/redis-address.ts";
 import { RedisClient } from "../../store/redis-client.ts";
 import { inTime, PING_MS } from "./broker-silence.ts";
 import type { BusLink, BusLinkOptions } from "./bus-link.ts";
-import { CONNECTING, UNCONFIRMED_BYTES_MAX } from "./bus-link.ts";
+import { CONNECTING, SIGNALS_KEPT_MAX, UNCONFIRMED_BYTES_MAX } from "./bus-link.ts";
 
 /** For connecting and writing. The reader notices a silent server sooner. */
 const SILENCE_MS_MAX = 10_000;
@@ -14,7 +14,6 @@ const RETRY_MS = 500;
 const PAGE = 256;
 /** A reader that is this far behind has lost its connection. */
 const MESSAGES_KEPT_MS = 10_000;
-const SIGNALS_KEPT_MAX = 65_536;
 const UNUSED_SECONDS_MAX = 30 * 86_400;
 
 /** Keys: the stream of all messages, that of each signal's last version, and its index. Arguments: sender, bytes, key. */
