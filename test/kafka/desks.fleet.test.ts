@@ -120,6 +120,13 @@ test("signals reach a desk once and in order through crashes of the desks and th
   expect(spawnSync("grep", ["-r", PASSWORD, place.path]).status).toBe(1);
 });
 
+test("paper refuses an address that cannot work before it starts the market", async () => {
+  vi.stubEnv("TRADESWARM_BUS", `kafka://desk:${PASSWORD}@127.0.0.1/signals`);
+  const { code, stderr } = await place.run("paper", join(import.meta.dirname, "../../examples/bus/two-desks.yaml"));
+  expect(stderr).toMatch(/^error: --bus: expected no path after Kafka's address/);
+  expect(code).toBe(2);
+});
+
 /** Reads the topic as any other program would. */
 async function waitForRecord(kafka: SecureKafka, topic: string, pattern: RegExp): Promise<void> {
   const consumer = new Consumer({ ...kafka.clientOptions, groupId: "tests" });
