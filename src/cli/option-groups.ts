@@ -20,7 +20,7 @@ export const OPTION_TOPICS: Readonly<Record<string, string>> = {
   Search: "vary where search trials seeds objective walk-forward measure trial-timeout mcp",
   Training: "ahead penalty online onnx table",
   Data: "data symbol from to funding extra-data extra-delay benchmark",
-  Exchange: "exchange testnet address confirm accept-differences unchecked-key orders venue paper simulated",
+  Exchange: "exchange testnet address provider confirm accept-differences unchecked-key orders venue paper simulated",
   "Money and risk":
     "cash whole-account leverage maintenance limit holds currency rates rate dead-man-switch wait-for-disk",
   Costs: "fee maker-fee slippage volume-share borrow cash-rate",

@@ -23,6 +23,12 @@ export const USUAL_EXCHANGES =
 export const ORDER_WAYS = ["websocket", "rest"] as const;
 export type OrderWay = (typeof ORDER_WAYS)[number];
 
+/** A source of a venue's market data. What it leaves out is the venue's own. */
+export interface DataProvider {
+  readonly feed?: string | undefined;
+  readonly address?: string | undefined;
+}
+
 /** A real exchange as a scenario's venue names it. It holds no secret. */
 export interface ExchangeSpec {
   readonly name: string;
@@ -34,6 +40,8 @@ export interface ExchangeSpec {
   readonly testnet?: boolean | undefined;
   /** Replaces the scheme, host and port of all of the exchange's addresses. */
   readonly address?: string | undefined;
+  /** Where its market data come from, best first. Orders never go there. */
+  readonly providers?: readonly DataProvider[] | undefined;
   /** The prefix of the names of its keys. */
   readonly keys?: string | undefined;
   /** Whether to accept a key whose permissions the exchange does not show. */

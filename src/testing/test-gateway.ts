@@ -42,10 +42,7 @@ export class TestGateway {
   static async start(contracts: readonly MadeUpContract[]): Promise<TestGateway> {
     const gateway = new TestGateway(contracts);
     await once(gateway.#server.listen(0, "127.0.0.1"), "listening");
-    onTestFinished(() => {
-      gateway.#server.close();
-      gateway.cut();
-    });
+    onTestFinished(() => gateway.close());
     return gateway;
   }
 
@@ -63,6 +60,11 @@ export class TestGateway {
       for (const { schema = "", symbols = "" } of subscriptions)
         if (schema.startsWith("mbp-") && symbols.split(",").includes(symbol))
           socket.write(quoteRecord(Number(schema.slice(4)), { timeMs: Date.now(), ...quote, id: firstId + index }));
+  }
+
+  close(): void {
+    this.#server.close();
+    this.cut();
   }
 
   cut(): void {

@@ -25,7 +25,8 @@ const AGENT = `export default ({ market }) => {
 
 const ROUTES = ["okx-perp", "coinbase", "bybit", "kraken"] as const;
 
-function deskAt(venue: LoopbackVenue, keys = "X") {
+function deskAt(venue: LoopbackVenue, keys = "X", providers: readonly LoopbackVenue[] = []) {
+  const listed = providers.map(({ address }) => `{ address: "${address}" }`).join(", ");
   const cwd = mkdtempSync(join(tmpdir(), "ccxt-"));
   writeFileSync(join(cwd, "agent.ts"), AGENT);
   writeFileSync(
@@ -38,15 +39,18 @@ venues:
   - name: X
     exchange: ${venue.exchange}
     address: ${venue.address}
-    keys: X
+    keys: X${listed && `\n    providers: [${listed}]`}
     instruments: [{ symbol: BTCUSDT }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
 desks: [{ name: alpha, reconcileEvery: ${venue.exchange === "kraken" ? "1m" : "1s"}, sellsHoldings: true, cash: { USDT: 1000, BTC: 1 } }]
 `,
   );
   const changes = setInterval(() => {
-    venue.book.bids = [["100", venue.book.bids[0][1] === "2" ? "3" : "2"], ...venue.book.bids.slice(1)];
-    venue.sendBook(venue.book.bids);
+    for (const each of [venue, ...providers]) {
+      const [[price, qty], ...deeper] = each.book.bids;
+      each.book.bids = [[price, qty === "2" ? "3" : "2"], ...deeper];
+      each.sendBook(each.book.bids);
+    }
   }, 200);
   onTestFinished(() => {
     clearInterval(changes);
@@ -114,6 +118,44 @@ test.each(ROUTES)(
     expect(Object.values(KEYS).filter((secret) => all.includes(secret))).toEqual([]);
   },
 );
+
+test("a desk goes on with its second provider's prices and returns, and neither sees an order or a key", async () => {
+  const [venue, first, second] = await Promise.all([0, 1, 2].map(() => startVenue("okx-perp")));
+  first.book.bids = [["100.1", "2"]];
+  second.book.bids = [["100.2", "2"]];
+  second.isDown = true;
+  const { start } = deskAt(venue, "X", [first, second]);
+  const live = start("live desk.yaml --confirm=alpha --metrics 0");
+  const shows = (bid: string, feeds: readonly object[]): Promise<void> =>
+    eventually(async () => {
+      const status = start("status --json");
+      await status.exit;
+      expect(JSON.parse(/^{[^]*}$/m.exec(status.output)?.[0] ?? "")).toMatchObject({ positions: [{ bid }], feeds: [{ name: "X" }, ...feeds] });
+    });
+  const cut = (provider: LoopbackVenue): void => {
+    provider.isDown = true;
+    provider.cutSockets();
+  };
+  await eventually(() => expect(venue.orders).toHaveLength(1));
+  second.isDown = false;
+  await shows("100.1", [{ name: `X from ${first.address}`, isActive: true }, { degraded: null }]);
+  cut(first);
+  await shows("100.2", [{ degraded: "no connection" }, { isActive: true }]);
+  const [metrics] = /http:\S+\/metrics/.exec(live.output) ?? [""];
+  expect(await (await fetch(metrics)).text()).toContain(`provider="X from ${second.address}"`);
+  first.isDown = false;
+  await shows("100.2", [{ degraded: null }, { isActive: true }]);
+  // Otherwise the way back takes a minute, which the tests in simulated time show.
+  cut(second);
+  await shows("100.1", [{ isActive: true }, { degraded: "no connection" }]);
+  live.child.kill("SIGINT");
+  await live.exit;
+  expect([venue.orders.length, venue.asked.includes("book")]).toEqual([1, false]);
+  const sent = [first, second].flatMap(({ requests }) => requests);
+  expect(sent.filter(({ route }) => !/^GET \/api\/v5\/(public|market)\//.test(route))).toEqual([]);
+  expect(JSON.stringify(sent)).not.toContain(KEYS.key);
+  expect([...first.asked, ...second.asked]).not.toContain("account");
+});
 
 test("the README's line for the USA and the EU starts a desk", async () => {
   const readme = readFileSync(join(import.meta.dirname, "../../README.md"), "utf8");

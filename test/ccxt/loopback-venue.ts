@@ -105,6 +105,8 @@ export abstract class LoopbackVenue {
   mayWithdraw = false;
   /** Frames are numbered, and not sent. */
   isLosing = false;
+  /** New connections are cut at once. */
+  isDown = false;
 
   constructor(exchange: string) {
     this.exchange = exchange;
@@ -167,6 +169,9 @@ export abstract class LoopbackVenue {
         String(data) === "ping" ? socket.send("pong") : this.onFrame(JSON.parse(String(data)) as never, socket),
       ),
     );
+    server.on("connection", (socket) => {
+      if (this.isDown) socket.destroy();
+    });
     await once(server, "listening");
     this.address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const statistics = setInterval(() => this.sendStatistics?.("next"), 1_000);

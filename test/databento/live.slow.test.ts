@@ -86,6 +86,31 @@ test("a desk trades at a FIX broker on Databento's prices", async () => {
   expect(await broker.account().call("GET /fapi/v3/positionRisk")).toMatchObject([{ positionAmt: "2" }]);
 });
 
+test("the broker's own feed stands in for Databento", async () => {
+  const gateway = await openGateway();
+  const scenario = readFileSync(new URL("../../scenarios/futures/es.yaml", import.meta.url), "utf8");
+  const broker = await TestExchange.start({ edit: () => scenario.split("population:")[0], fixPort: 0 });
+  onTestFinished(() => broker.close());
+  const order = { symbol: "ESH7", type: "LIMIT", timeInForce: "GTC", quantity: 4 };
+  await broker.account("other").call("POST /fapi/v1/order", { ...order, side: "SELL", price: 4800.25 });
+  await broker.account("other").call("POST /fapi/v1/order", { ...order, side: "BUY", price: 4799 });
+  vi.stubEnv("CME_API_KEY", broker.account().apiKey).stubEnv("CME_API_SECRET", broker.account().secret);
+  const fix = `host: 127.0.0.1, tls: false, port: ${broker.server.fix?.port}, senderCompId: DESK, targetCompId: BROKER`;
+  const providers = `[{ feed: databento, address: "${gateway.url}" }, { feed: fix }]`;
+  const { rig } = await openDesk(
+    gateway,
+    `exchange: fix, keys: CME, fix: { ${fix} }, providers: ${providers}, instruments: [{ symbol: ESH7 }]`,
+    { isPaper: false },
+  );
+  await eventually(() => expect(rig.desk.feedReports().slice(1)).toMatchObject([{ isActive: true }, { isUp: true }]));
+  gateway.close();
+  await eventually(() => expect(rig.desk.feedReports().slice(1)).toMatchObject([{ isUp: false }, { isActive: true }]));
+  await eventually(() => expect(rig.desk.path.risk.desk.references[0].bidTicks).toBe(4 * 4799));
+  rig.wanted.push({ side: "buy", qtyLots: 1, priceTicks: 4 * 4800.25 });
+  await eventually(() => expect(rig.fillLots).toEqual([2, 1]));
+  expect(gateway.lines.join()).not.toContain(broker.account().apiKey);
+});
+
 test("a line passes on levels and trades, empties a crossed book, and drops a garbled connection", async () => {
   const gateway = await openGateway();
   const { feed } = await openExchange(specOf({ exchange: "databento-depth", address: gateway.url }, ["ESH7"]));

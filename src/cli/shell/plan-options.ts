@@ -77,6 +77,12 @@ export const PLAN_OPTIONS = {
     commands: AT_AN_EXCHANGE,
     ...perVenue((text) => (text.startsWith("fix://") && URL.canParse(text) ? text : httpAddress(text))),
   },
+  provider: {
+    flags: "--provider <feed|url>",
+    help: "a further source of the same market's data, used while the exchange's own feed fails: a feed such as binance-ccxt, a relay's URL, or FEED=URL; may be repeated",
+    commands: AT_AN_EXCHANGE,
+    ...LIST,
+  },
   symbol: {
     flags: "--symbol <symbol>",
     help: "symbol to trade, unless the strategy lists its own; may be repeated",

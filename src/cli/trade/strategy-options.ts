@@ -35,6 +35,7 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   maxCost: ". Give a group with advisers advice: { budget: { usdInAll: 10 } }",
   holds: ". Give its desk holds: { BTC: 0.1 }",
   orders: ". Give its venue a line such as orders: rest",
+  provider: ". Give its venue providers: [{ feed: binance }, { feed: binance-ccxt }]",
   weight: ". Change the weights of its desk's swarm",
   rebalanceNow: ". Give its desk's swarm another rebalanceNow",
   leverage: ". Give its agent a line such as leverage: 2",

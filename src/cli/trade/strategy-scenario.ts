@@ -23,6 +23,7 @@ import { adviceFieldOf } from "./advice-field.ts";
 import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
 import { currencyOf, type ExistingDesk, instrumentsAt, onlyQuote, rateText } from "./desk-currency.ts";
 import { reachOf } from "./fix-address.ts";
+import { withProviders } from "./provider-option.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 import { withoutConfig, withoutReadPairs } from "../../agents/strategy/config-parameter.ts";
 
@@ -89,7 +90,7 @@ export async function scenarioAtExchange(
   const assets = [quote, ...rates.map(({ base }) => base)];
   const built = buildScenario(strategy, flags, {
     quote,
-    market: { venues },
+    market: { venues: withProviders(venues, flags.provider) },
     desk: {
       monitor: (notify ?? telegramUser) && { notify, telegramUser },
       reconcileEvery,

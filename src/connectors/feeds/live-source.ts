@@ -32,6 +32,16 @@ export interface LiveSource {
   explain?(text: string): string;
 }
 
+/** One of several ways to read the same market. */
+export interface VendorFeed {
+  /** Its name as a feed, such as `binance-ccxt`. */
+  readonly vendor: string;
+  readonly source: LiveSource;
+}
+
+/** Where a market's data come from: one source, or several with the best first. */
+export type MarketFeed = LiveSource | readonly VendorFeed[];
+
 export interface FeedLineOptions extends FeedAddress {
   /** As the exchange writes it. */
   readonly symbol: string;

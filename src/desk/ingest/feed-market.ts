@@ -1,4 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import type { SequenceRule } from "../../model/feed-rules.ts";
 import { Side } from "../../model/side.ts";
 import type { InstrumentStatus, MarketEvent } from "../model/market-event.ts";
@@ -9,12 +10,17 @@ import type { FeedMessage, FeedStream } from "./feed-message.ts";
 import type { IngestEntry } from "../model/entries/ingest-entry.ts";
 import type { IngestPolicy } from "./ingest-policy.ts";
 import type { LevelBook } from "./level-book.ts";
-import type { TradeSequenceHost } from "./trade-sequence.ts";
+import type { TradeMessage, TradeSequenceHost } from "./trade-sequence.ts";
 import { TRADE_IDS_MAX, TradeSequence } from "./trade-sequence.ts";
 
 /** State updates: the latest is valid regardless of missed ones. */
 type StateKind = "quote" | "ticker" | "markPrice" | "fundingRate" | "status";
 export type StateMessage = FeedMessage & { readonly kind: StateKind };
+
+/** Two vendors' times for one trade may differ by this much, since some give only the time of its arrival. */
+const VENDORS_APART_NS = NS_PER_SECOND;
+/** Two copies of one time differ by this much at most, once each is put on the desk's clock. */
+const COPIES_APART_NS = 5 * NS_PER_MILLISECOND;
 
 interface Newest {
   sequence: number;
@@ -26,7 +32,8 @@ export class FeedMarket {
   readonly number: number;
   readonly venue: number;
   readonly streams: FeedStream[];
-  readonly trades: TradeSequence;
+  /** By vendor. Each is kept up to date, and only the first is journaled: a desk itself has one for each venue. */
+  readonly trades: ReadonlyMap<number, TradeSequence>;
   readonly reference: Reference;
   status: InstrumentStatus = "trading";
   readonly #newest: Readonly<Record<StateKind, Newest>> = {
@@ -38,6 +45,11 @@ export class FeedMarket {
   };
   /** By length of the bars: when the last one began. */
   readonly #bars = new Map<Nanos, Nanos>();
+  readonly #journaled: TradeSequence;
+  readonly #policy: IngestPolicy;
+  #tradeNs: Nanos = -Infinity;
+  /** Trades up to `deliveredNs` may have come from the vendor before. It ends, because a time may have been wrong. */
+  #overlap = { deliveredNs: -Infinity, endsNs: -Infinity };
   #liquidationNs: Nanos = -Infinity;
   #liquidationsDeliveredNs: Nanos = -Infinity;
   #hasNotified = false;
@@ -47,16 +59,24 @@ export class FeedMarket {
   constructor(
     place: Pick<FeedMarket, "number" | "venue" | "reference"> & { readonly streams: readonly FeedStream[] },
     setup: {
-      readonly rule: SequenceRule;
+      /** By vendor. */
+      readonly rules: ReadonlyMap<number, SequenceRule>;
       readonly policy: IngestPolicy;
-      readonly host: TradeSequenceHost;
+      readonly hostOf: (vendor: number) => TradeSequenceHost;
     },
   ) {
     this.number = place.number;
     this.venue = place.venue;
     this.streams = [...place.streams];
     this.reference = place.reference;
-    this.trades = new TradeSequence(setup.rule, setup.policy, setup.host);
+    this.#policy = setup.policy;
+    this.trades = new Map(
+      Array.from(setup.rules, ([vendor, rule]) => [
+        vendor,
+        new TradeSequence(rule, setup.policy, setup.hostOf(vendor)),
+      ]),
+    );
+    [this.#journaled] = this.trades.values();
   }
 
   /** Whether a message is newer than the last of its kind, by the venue's numbers or else its clock. */
@@ -88,9 +108,20 @@ export class FeedMarket {
     return true;
   }
 
+  /** Vendors share no ids, so after a change of the vendor only its time tells whether a trade was passed on. */
+  isNewTrade({ eventNs, receiveNs }: TradeMessage): boolean {
+    if (eventNs <= this.#overlap.deliveredNs && receiveNs < this.#overlap.endsNs) return false;
+    if (eventNs > this.#tradeNs) this.#tradeNs = eventNs;
+    return true;
+  }
+
+  onOtherVendor(nowNs: Nanos): void {
+    this.#overlap = { deliveredNs: this.#tradeNs + VENDORS_APART_NS, endsNs: nowNs + this.#policy.ageNsMax };
+  }
+
   /** Another provider is used from now on. */
   onSwitched(): void {
-    this.#liquidationsDeliveredNs = this.#liquidationNs;
+    this.#liquidationsDeliveredNs = this.#liquidationNs + COPIES_APART_NS;
     this.forgetNumbers();
   }
 
@@ -100,7 +131,7 @@ export class FeedMarket {
       this.#newest[kind].sequence = 0;
       this.#newest[kind].eventNs = -Infinity;
     }
-    this.trades.forgetTime();
+    for (const trades of this.trades.values()) trades.forgetTime();
   }
 
   /** @param asOfNs when it was so, by our clock */
@@ -133,7 +164,11 @@ export class FeedMarket {
     if (!this.#hasNotified) return undefined;
     this.#hasNotified = false;
     const undelivered = queue.tradesOf(this.number);
-    const entry: IngestEntry = { kind: "marketIngested", market: this.number, ...this.trades.takeMemory(undelivered) };
+    const entry: IngestEntry = {
+      kind: "marketIngested",
+      market: this.number,
+      ...this.#journaled.takeMemory(undelivered),
+    };
     this.#keep(entry);
     return entry;
   }
@@ -146,7 +181,7 @@ export class FeedMarket {
   /** Applies an entry written in an earlier epoch or by the leader. */
   follow(entry: IngestEntry): void {
     this.#keep(entry);
-    this.trades.restore(entry);
+    this.#journaled.restore(entry);
   }
 
   #keep(entry: IngestEntry): void {

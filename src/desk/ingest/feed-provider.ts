@@ -15,11 +15,16 @@ import { ProviderQuality } from "./provider-quality.ts";
 export interface ProviderSpec {
   readonly name: string;
   readonly venue: number;
+  /** Providers with the same number have the same numbers and ids for trades. The venue's first one has 0, the default. */
+  readonly vendor?: number;
+  /** Its vendor's rules, where they are not the venue's. */
+  readonly rules?: FeedRules;
 }
 
 /** A provider's health, for operators and metrics. */
 export interface FeedReport extends ProviderReport {
   readonly name: string;
+  readonly isUp: boolean;
   /** Whether the venue's books are taken from it. */
   readonly isActive: boolean;
   /** Why it counts as degraded; undefined where it does well. */
@@ -45,6 +50,7 @@ export class FeedProvider {
   readonly number: number;
   readonly name: string;
   readonly venue: number;
+  readonly vendor: number;
   readonly connection: Connection;
   readonly quality = new ProviderQuality();
   /** Why it counts as degraded; undefined where it does well. */
@@ -66,6 +72,7 @@ export class FeedProvider {
     this.number = number;
     this.name = setup.spec.name;
     this.venue = setup.spec.venue;
+    this.vendor = setup.spec.vendor ?? 0;
     this.connection = new Connection(setup.policy, {
       get nowNs() {
         return host.nowNs;
@@ -133,6 +140,10 @@ export class FeedProvider {
   /** Whether all books that the market's followers want are whole. */
   hasWhole(market: number): boolean {
     return (this.#levels[market]?.isWhole ?? true) && (this.#orders[market]?.isWhole ?? true);
+  }
+
+  get hasAllBooks(): boolean {
+    return this.#setup.markets.every(({ number }) => this.hasWhole(number));
   }
 
   /** The connection is open: everything is subscribed to, as it was before. */

@@ -295,7 +295,7 @@ test("a failover requests all state again and repeats no liquidation", () => {
   isReachable[0] = false;
   rig.cut(0);
   expect(subscribed).toEqual(["1 quotes"]);
-  expect([take(liquidation(5), 1), take(liquidation(6), 1)]).toEqual(["old", "taken"]);
+  expect([take(liquidation(1e6), 1), take(liquidation(6e6), 1)]).toEqual(["old", "taken"]);
   isReachable[0] = true;
   line.runUntil(line.nowNs + NS_PER_MINUTE / 2);
   expect(alarms.filter(({ kind }) => kind === "providerUp")).toEqual([{ kind: "providerUp", provider: 0 }]);

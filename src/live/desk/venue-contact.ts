@@ -37,6 +37,7 @@ const exchange = z.strictObject({
   uncheckedKey: z.boolean().optional(),
   testnet: z.boolean().optional(),
   address: z.string().optional(),
+  providers: z.array(z.strictObject({ feed: z.string().optional(), address: z.string().optional() })).optional(),
   keys: z.string().optional(),
   wallet: z.string().optional(),
   fix: fixSettings.optional(),
@@ -129,7 +130,20 @@ export function contactOf(scenario: Scenario, desk: string, address: VenueContac
 export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.output<typeof exchangesContact> {
   const isShared = desks.some((spec) => spec.name === desk && isAccountShared(spec));
   const exchanges = venues.map(
-    ({ name, exchange: id, brokerFile, testnet, address, keys, wallet, uncheckedKey, fix, orders, instruments }) => {
+    ({
+      name,
+      exchange: id,
+      brokerFile,
+      testnet,
+      address,
+      keys,
+      wallet,
+      uncheckedKey,
+      fix,
+      orders,
+      providers,
+      instruments,
+    }) => {
       if (id === undefined)
         throw new UserError(
           `${name} names no exchange: add one to the scenario, or give a served market's address with --venue`,
@@ -145,6 +159,7 @@ export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.
         uncheckedKey,
         ...(fix && { fix }),
         ...(orders && { orders }),
+        ...(providers && { providers }),
         ...(isShared && { isShared }),
         instruments: instruments.map(({ symbol, base, quote, lot, tick, via, sharesOf, described }) => ({
           symbol,

@@ -64,7 +64,8 @@ export async function cancelAtExchange(
   let connector: Connector | undefined;
   let access: ExchangeAccess | undefined;
   try {
-    access = await accessExchange(spec);
+    // A cancel needs no prices, so a provider's missing key must not stop it.
+    access = await accessExchange({ ...spec, providers: undefined });
     connector = access.connect();
     if (memory !== undefined) connector.keepIn?.(memory());
     const canceledMs = performance.now();

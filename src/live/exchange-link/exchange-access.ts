@@ -4,9 +4,10 @@ import type { InstrumentSpec } from "../../model/instrument.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
 import type { AccountFacts, Connector, Exchange, ExchangeSpec } from "../../connectors/connector.ts";
 import { openAnyExchange } from "./open-any-exchange.ts";
-import type { LiveSource } from "../../connectors/feeds/live-source.ts";
+import type { MarketFeed } from "../../connectors/feeds/live-source.ts";
 import { readKeys } from "../../connectors/exchange-keys.ts";
 import { fundingStepMs } from "../../connectors/funding-times.ts";
+import { openProviders } from "../live-feed/provider-feeds.ts";
 import { PaperConnector } from "../paper/paper-connector.ts";
 import { startFailure } from "./exchange-wait.ts";
 import { withDelistings } from "../../connectors/delistings.ts";
@@ -14,7 +15,7 @@ import { withDelistings } from "../../connectors/delistings.ts";
 /** An exchange together with the keys of an account there. */
 export interface ExchangeAccess {
   readonly spec: ExchangeSpec;
-  readonly feed: LiveSource;
+  readonly feed: MarketFeed;
   readonly candles?: Exchange["candles"] | undefined;
   readonly fundingRates?: Exchange["fundingRates"];
   readonly orderLimits?: Exchange["orderLimits"];
@@ -52,7 +53,7 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
   const secrets = [keys.key, keys.secret, keys.passphrase].filter((text) => text !== "");
   return {
     spec,
-    feed: exchange.feed,
+    feed: await openProviders(spec, exchange.feed),
     candles: exchange.candles?.bind(exchange),
     fundingRates: exchange.fundingRates,
     orderLimits: exchange.orderLimits,

@@ -279,6 +279,7 @@ export class ExchangeDesk implements DeskVenues {
       this.#outlets[venue] = new LineOutlet((request) => right.during(send, request), this.#isAtBinance(venue));
       return line;
     });
+    standalone.desk.showProviders(() => this.#lines.flatMap((line) => line.providerReports()));
     return this.#lines;
   }
 

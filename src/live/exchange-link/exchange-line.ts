@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { UserError } from "../../core/errors.ts";
 import { publishedOrderLimits } from "../../desk/execution/published-limits.ts";
+import type { FeedReport } from "../../desk/ingest/feed-provider.ts";
 import type { KeptSessions } from "../../desk/journal/kept-sessions.ts";
 import { printable } from "../../core/printable.ts";
 import { type AccountFacts, ConnectorError, type InstrumentFilters } from "../../connectors/connector.ts";
@@ -24,6 +25,7 @@ import { lineMemory } from "./line-memory.ts";
 import { LostOrdersSearch } from "./lost-orders-search.ts";
 import { OrderLimits } from "./order-limits.ts";
 import { PriceBands } from "./price-bands.ts";
+import { reportsByProvider } from "./provider-reports.ts";
 import { quoteSafeguardsText } from "./quote-safeguards.ts";
 import { DELISTED } from "../../connectors/delistings.ts";
 import { fundingStepMs } from "../../connectors/funding-times.ts";
@@ -187,6 +189,16 @@ export class ExchangeLine {
 
   request(request: LineRequest): void {
     if (!this.#ended.signal.aborted) this.#attempt(`${request.kind} failed`, this.#perform(request));
+  }
+
+  /** How each provider does, if the venue lists any. */
+  providerReports(): readonly FeedReport[] {
+    const { name, providers } = this.#options.account.spec;
+    if (providers === undefined) return [];
+    return reportsByProvider(
+      name,
+      [...this.#markets.values()].flatMap((market) => market.providerReports()),
+    );
   }
 
   /** Cancels the desk's orders but for its stops, for a desk that ends with orders that may still rest. */

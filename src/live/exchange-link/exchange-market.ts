@@ -1,6 +1,7 @@
 import type { Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
+import type { FeedReport } from "../../desk/ingest/feed-provider.ts";
 import { freshLevels } from "../../desk/ingest/fresh-levels.ts";
 import type { InstrumentStatusEvent, MarketEvent, PriceLevel, QuoteEvent } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
@@ -73,6 +74,11 @@ export class ExchangeMarket {
     return this.#levels(side, 1).at(0)?.priceTicks ?? 0;
   }
 
+  /** By provider; none while the feed is not read. */
+  providerReports(): readonly FeedReport[] {
+    return this.#followed?.ingest.reports() ?? [];
+  }
+
   /** The last quote is not repeated, because that would make a silent feed look fresh. */
   subscribe(stream: LineStream): void {
     this.#streams.add(stream);
@@ -115,6 +121,7 @@ export class ExchangeMarket {
       endsQuietly: true,
       pauseMsMax: POLICY.delayNsMax / NS_PER_MILLISECOND,
       onUnreadable: onDoubt,
+      onOtherVendor: () => (this.#top = undefined),
       onEvent: (event) => (event.kind === "quote" ? this.#onQuote(event) : this.#onEvent(event)),
       onState: (state) => {
         this.#isWhole = false;

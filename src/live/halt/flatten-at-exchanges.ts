@@ -88,7 +88,10 @@ export async function flattenAtExchanges(
 /** Any key that may trade will do, and a halted symbol does not stop the others. @returns a text if it fails */
 async function openAccount(spec: ExchangeContact, journal: JournaledBooks): Promise<CheckedAccount | string> {
   if (spec.wallet !== undefined) return `${spec.name}: on a chain only the desk closes positions, so start it`;
-  const access = await accessExchange(spec).catch((error: unknown) => `${spec.name}: ${(error as Error).message}`);
+  // Where a provider cannot be opened, the exchange's own prices will do.
+  const access = await accessExchange(spec)
+    .catch(() => accessExchange({ ...spec, providers: undefined }))
+    .catch((error: unknown) => `${spec.name}: ${(error as Error).message}`);
   if (typeof access === "string") return access;
   const connector = access.connect();
   connector.keepIn?.(journal.memoryAt(spec));

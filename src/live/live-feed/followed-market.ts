@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { RandomStream } from "../../core/random.ts";
+import type { ProviderSpec } from "../../desk/ingest/feed-provider.ts";
 import type { IngestHost } from "../../desk/ingest/ingest-host.ts";
 import type { IngestPolicy } from "../../desk/ingest/ingest-policy.ts";
 import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
@@ -13,7 +14,13 @@ import type { WallDriver } from "../../kernel/wall-driver.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import { feedText } from "../../runs/report/feed-rows.ts";
 import { summarizeFeed } from "../../runs/summary/feeds-summary.ts";
-import type { FeedLine, LiveSource } from "../../connectors/feeds/live-source.ts";
+import type {
+  FeedLine,
+  FeedLineOptions,
+  LiveSource,
+  MarketFeed,
+  VendorFeed,
+} from "../../connectors/feeds/live-source.ts";
 import { QuietBook } from "./quiet-book.ts";
 
 const TICK_MS = 1_000;
@@ -23,7 +30,7 @@ const CHARS_SHOWN = 300;
 export interface FollowedMarketOptions {
   /** For the log. */
   readonly name: string;
-  readonly feed: LiveSource;
+  readonly feed: MarketFeed;
   readonly instrument: Pick<Instrument, "symbol" | "tick" | "lot">;
   readonly driver: Pick<WallDriver, "clockNs" | "isFallingBehind">;
   /** The exchange's clock; the machine's if left out. */
@@ -39,6 +46,8 @@ export interface FollowedMarketOptions {
   readonly onEvent: (event: MarketEvent) => void;
   /** A snapshot follows each recovery. */
   readonly onState: (state: "lost" | "recovered") => void;
+  /** Another vendor is used from now on, whose sequence numbers have nothing to do with those so far. */
+  readonly onOtherVendor?: () => void;
   /** Receives every frame and snapshot as it came. */
   readonly onText?: (text: string) => void;
   readonly onUnreadable?: () => void;
@@ -51,6 +60,8 @@ export class FollowedMarket {
   readonly #options: FollowedMarketOptions;
   /** By provider. */
   readonly #lines: readonly FeedLine[];
+  /** By provider. */
+  readonly #sources: readonly LiveSource[];
   readonly #quiet: QuietBook;
   readonly #ticks: NodeJS.Timeout;
   readonly #timers = new Map<number, NodeJS.Timeout>();
@@ -63,37 +74,29 @@ export class FollowedMarket {
   #hasBook = false;
 
   constructor(options: FollowedMarketOptions) {
-    const { name, feed, driver, unixMs = () => Date.now(), log, policy = DEFAULT_INGEST_POLICY } = options;
-    const { providers } = feed;
-    const instrument = { ...options.instrument, market: 0 };
+    const { name, feed, driver, log, policy = DEFAULT_INGEST_POLICY, instrument } = options;
+    const feeds = "read" in feed ? [{ vendor: "", source: feed }] : feed;
+    const providers = providersOf(feeds);
     // Keyed by subject, so that a repeated failure is logged once.
     const reported = new Map<number, string>();
     this.#log = (text) => log(`${name}: ${text}`);
     this.#options = options;
-    this.#lines = feed.createLines(
-      providers.map((address, provider) => ({
-        ...address,
-        symbol: instrument.symbol,
-        policy,
-        nowMs: () => performance.now(),
-        log: this.#log,
-        onUp: () => this.ingest.onUp(provider),
-        onDown: () => this.ingest.onDown(provider),
-        onText: (text) => {
-          if (this.#restartAfterPause()) return;
-          options.onText?.(text);
-          const times = { receiveNs: driver.clockNs, epochNs: unixMs() * 1e6 - driver.clockNs };
-          const messages = feed.read(text, instrument, times);
-          if (messages === "unreadable") {
-            this.ingest.onUnreadable(provider, text);
-            options.onUnreadable?.();
-          } else if (messages.length === 0) this.ingest.onReceived(provider);
-          else for (const message of messages) this.ingest.onMessage(provider, message);
-        },
-      })),
+    this.#sources = providers.map(({ source }) => source);
+    let lines = 0;
+    this.#lines = feeds.flatMap(({ source }) =>
+      source.createLines(
+        source.providers.map((address) => ({
+          ...address,
+          symbol: instrument.symbol,
+          policy,
+          nowMs: () => performance.now(),
+          log: this.#log,
+          ...this.#listenerOf(lines++),
+        })),
+      ),
     );
     this.ingest = new Ingest({
-      venues: [{ rules: feed.rules }],
+      venues: [{ rules: feeds[0].source.rules }],
       markets: [
         {
           venue: 0,
@@ -101,11 +104,13 @@ export class FollowedMarket {
           reference: this.#reference,
         },
       ],
-      providers: providers.map(({ stream }) => ({ name: stream, venue: 0 })),
+      providers: providers,
       policy,
       host: this.#host(name, (alarm) => {
+        if (alarm.kind === "failedOver" && providers[alarm.from].vendor !== providers[alarm.to].vendor)
+          options.onOtherVendor?.();
         const about = "provider" in alarm ? alarm.provider : -1;
-        const text = alarmText(alarm, (provider) => providers[provider].stream);
+        const text = alarmText(alarm, (provider) => providers[provider].name);
         if (text !== reported.get(about)) this.#log(text);
         reported.set(about, text);
       }),
@@ -122,9 +127,30 @@ export class FollowedMarket {
       for (const line of this.#lines) line.tick();
       if (options.checksQuietBook === true) this.#quiet.tick();
       this.ingest.tick();
-      this.#reportRefused(feed);
+      this.#reportRefused();
     }, TICK_MS);
     this.ingest.start();
+  }
+
+  #listenerOf(provider: number): Pick<FeedLineOptions, "onUp" | "onDown" | "onText"> {
+    const { driver, unixMs = () => Date.now(), onText, onUnreadable } = this.#options;
+    const instrument = { ...this.#options.instrument, market: 0 };
+    const source = this.#sources[provider];
+    return {
+      onUp: () => this.ingest.onUp(provider),
+      onDown: () => this.ingest.onDown(provider),
+      onText: (text) => {
+        if (this.#restartAfterPause()) return;
+        onText?.(text);
+        const times = { receiveNs: driver.clockNs, epochNs: unixMs() * 1e6 - driver.clockNs };
+        const messages = source.read(text, instrument, times);
+        if (messages === "unreadable") {
+          this.ingest.onUnreadable(provider, text);
+          onUnreadable?.();
+        } else if (messages.length === 0) this.ingest.onReceived(provider);
+        else for (const message of messages) this.ingest.onMessage(provider, message);
+      },
+    };
   }
 
   /** Drops all connections, and begins again after calling `onClosed`. */
@@ -174,13 +200,13 @@ export class FollowedMarket {
   }
 
   /** The first message that is refused for a reason is shown: it may be the venue's format that has changed. */
-  #reportRefused(feed: LiveSource): void {
-    for (const { reason, message } of this.ingest.quarantine.list()) {
+  #reportRefused(): void {
+    for (const { provider, reason, message } of this.ingest.quarantine.list()) {
       if (this.#reportedReasons.has(reason)) continue;
       this.#reportedReasons.add(reason);
       const text = typeof message === "string" ? message : JSON.stringify(message);
       this.#log(`a message was refused (${reason}), and more like it will be counted: ${text.slice(0, CHARS_SHOWN)}`);
-      const problem = feed.explain?.(text) ?? "";
+      const problem = this.#sources[provider].explain?.(text) ?? "";
       if (problem !== "") this.#log(problem);
     }
   }
@@ -245,6 +271,22 @@ export class FollowedMarket {
     this.#timers.set(number, timer);
     return number;
   }
+}
+
+/**
+ * Addresses of one vendor share its numbers for trades, if it has any. Mere ids may be made up by each connection, as
+ * those of a broker and of Databento are, so each such feed counts as a vendor of its own.
+ */
+function providersOf(feeds: readonly VendorFeed[]): (ProviderSpec & { readonly source: LiveSource })[] {
+  const hasOneVendor = feeds.every(({ vendor }) => vendor === feeds[0].vendor);
+  return feeds.flatMap(({ vendor, source }, at) => {
+    const { rules } = source;
+    const first = rules.trades.goesOn === "unnumbered" ? at : feeds.findIndex((each) => each.vendor === vendor);
+    return source.providers.map(({ stream }) => {
+      const name = hasOneVendor || stream === vendor ? stream : `${vendor} at ${stream}`;
+      return { name, venue: 0, vendor: first, rules, source };
+    });
+  });
 }
 
 /** A description for the operator. */

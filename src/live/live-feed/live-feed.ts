@@ -3,9 +3,10 @@ import type { Ingest } from "../../desk/ingest/ingest.ts";
 import type { IngestPolicy } from "../../desk/ingest/ingest-policy.ts";
 import type { WallDriver } from "../../kernel/wall-driver.ts";
 import { LIVE_SOURCES } from "../../connectors/live-sources.ts";
-import type { LiveSource } from "../../connectors/feeds/live-source.ts";
+import type { MarketFeed } from "../../connectors/feeds/live-source.ts";
 import type { World } from "../../world/world.ts";
 import { lostFeedRecord, marketRecords } from "./market-records.ts";
+import { openProviders } from "./provider-feeds.ts";
 import { ReorderBuffer } from "./reorder-buffer.ts";
 import { FollowedMarket } from "./followed-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -15,7 +16,7 @@ import { openExchange } from "../../connectors/exchanges.ts";
 
 export interface LiveBook {
   readonly name: string;
-  readonly feed: LiveSource;
+  readonly feed: MarketFeed;
   readonly symbol: string;
   readonly venue?: string | undefined;
   /** The symbol at the source, if it differs. */
@@ -101,7 +102,7 @@ export async function openLiveBooks(scenario: Scenario): Promise<readonly LiveBo
   if (scenario.live !== undefined) return [sectionBook(scenario)];
   const books: LiveBook[] = [];
   for (const spec of exchangesOf(scenario)) {
-    const { feed } = await openExchange(spec);
+    const feed = await openProviders(spec, (await openExchange(spec)).feed);
     for (const { symbol } of spec.instruments)
       books.push({ name: `${spec.exchange} ${symbol}`, feed, symbol, venue: spec.name });
   }

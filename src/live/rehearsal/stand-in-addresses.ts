@@ -7,12 +7,12 @@ const standInPorts = z.record(z.string(), z.object({ port: z.int(), fixPort: z.i
 export type StandInPorts = z.output<typeof standInPorts>;
 
 /**
- * Points every venue at its stand-in. Nothing is left of the real addresses, keys and FIX settings.
+ * Points every venue at its stand-in. Nothing is left of the real addresses, providers, keys and FIX settings.
  * @param json `StandInPorts` by venue
  */
 export function atStandIns(scenario: Scenario, json: string): Scenario {
   const ports = new Map(Object.entries(standInPorts.parse(JSON.parse(json))));
-  const venues = scenario.venues.map(({ fix: _fix, testnet: _testnet, ...venue }) => {
+  const venues = scenario.venues.map(({ fix: _fix, testnet: _testnet, providers: _providers, ...venue }) => {
     if (isLocal(venue)) return { ...venue, address: undefined };
     const found = ports.get(venue.name);
     if (found === undefined || venue.wallet !== undefined) throw new UserError(`${venue.name} has no stand-in`);

@@ -1,6 +1,7 @@
 import type { Finding } from "./finding.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import type { Scenario } from "./schema.ts";
+import { checkProviders, ownFeedOf } from "./data-providers.ts";
 import { DECIMAL, TICKER } from "./fields.ts";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
@@ -14,31 +15,33 @@ const ETHEREUM_BLOCK_NS = 12 * NS_PER_SECOND;
 
 /** The venues that are real exchanges. */
 export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
-  return venues.flatMap(({ name, exchange, brokerFile, testnet, address, keys, wallet, fix, orders, instruments }) =>
-    exchange === undefined
-      ? []
-      : [
-          {
-            name,
-            exchange,
-            ...(brokerFile !== undefined && { brokerFile }),
-            testnet,
-            address,
-            keys,
-            wallet,
-            ...(fix && { fix }),
-            ...(orders && { orders }),
-            instruments: instruments.map(({ symbol, base, quote, tick, lot, via, sharesOf, described }) => ({
-              symbol,
-              base,
-              quote,
-              ...(described && { described }),
-              ...((fix ?? wallet) !== undefined && { tick, lot }),
-              ...(via && { via }),
-              ...(sharesOf !== undefined && { sharesOf }),
-            })),
-          },
-        ],
+  return venues.flatMap(
+    ({ name, exchange, brokerFile, testnet, address, keys, wallet, fix, orders, providers, instruments }) =>
+      exchange === undefined
+        ? []
+        : [
+            {
+              name,
+              exchange,
+              ...(brokerFile !== undefined && { brokerFile }),
+              testnet,
+              address,
+              keys,
+              wallet,
+              ...(fix && { fix }),
+              ...(orders && { orders }),
+              ...(providers && { providers }),
+              instruments: instruments.map(({ symbol, base, quote, tick, lot, via, sharesOf, described }) => ({
+                symbol,
+                base,
+                quote,
+                ...(described && { described }),
+                ...((fix ?? wallet) !== undefined && { tick, lot }),
+                ...(via && { via }),
+                ...(sharesOf !== undefined && { sharesOf }),
+              })),
+            },
+          ],
   );
 }
 
@@ -68,9 +71,11 @@ export function whyNoBookAt({
   wallet,
   localChain,
   fix,
+  providers = [{}],
 }: Scenario["venues"][number]): string | undefined {
   if (wallet !== undefined || localChain !== undefined) return `${name} has pools, and a pool has no order book`;
-  if ((fix?.feed ?? exchange) === "databento") return "databento sends only the best prices: use databento-depth";
+  if (providers.some(({ feed = ownFeedOf({ exchange, fix }) }) => feed === "databento"))
+    return "databento sends only the best prices: use databento-depth";
   return undefined;
 }
 
@@ -96,7 +101,10 @@ export function liveBooksOf(scenario: Scenario): { readonly symbol: string; read
 
 /** The scenario of a desk that trades at simulated venues in place of the exchanges. */
 export function withoutExchanges(scenario: Scenario): Scenario {
-  return { ...scenario, venues: scenario.venues.map(({ exchange: _exchange, brokerFile: _file, ...venue }) => venue) };
+  return {
+    ...scenario,
+    venues: scenario.venues.map(({ exchange: _exchange, brokerFile: _file, providers: _providers, ...venue }) => venue),
+  };
 }
 
 /** The fields of an instrument that an exchange tells. */
@@ -143,6 +151,7 @@ export function checkExchanges(scenario: Scenario): Finding[] {
     ...checkFix(scenario),
     ...checkOrderWays(scenario),
     ...checkOwnBrokers(scenario),
+    ...checkProviders(scenario.venues),
   ];
 }
 

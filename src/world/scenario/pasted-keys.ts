@@ -21,6 +21,6 @@ export function refusePastedKey(text: string, file: string): void {
 
 /** Whether a wrong value at this path may be a key of any form, which no message may repeat. */
 export function mayHoldKey(path: Path): boolean {
-  if (path[0] === "venues") return path[2] === "keys" || path[2] === "address";
+  if (path[0] === "venues") return path[2] === "keys" || path.at(-1) === "address";
   return path.at(-2) === "model" && (path.at(-1) === "keyVariable" || path.at(-1) === "baseUrl");
 }

@@ -63,6 +63,7 @@ const OUTSIDE_REFUSALS: Readonly<Record<string, string>> = {
   venues: OF_MARKET,
   exchange: OF_MARKET,
   address: OF_MARKET,
+  providers: OF_MARKET,
   keys: OF_MARKET,
   testnet: OF_MARKET,
   mode: "the command chooses the mode",
