@@ -4,6 +4,7 @@ import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { wholeBook } from "../../src/desk/ingest/whole-book.ts";
 import type { MarketEvent } from "../../src/desk/model/market-event.ts";
 import { FollowedMarket } from "../../src/live/live-feed/followed-market.ts";
+import { openProviders } from "../../src/live/live-feed/provider-feeds.ts";
 import type { Connector, ExchangeSpec } from "../../src/connectors/connector.ts";
 import { openExchange } from "../../src/connectors/exchanges.ts";
 import { onTestFinished } from "../../src/testing/side-by-side.ts";
@@ -56,7 +57,7 @@ export async function follow(spec: ExchangeSpec, grids = { tick: "0.1", lot: "0.
   const driver = { clockNs: 0, isFallingBehind: false };
   const market = new FollowedMarket({
     name: "X",
-    feed: (await openExchange(spec)).feed,
+    feed: await openProviders(spec, (await openExchange(spec)).feed),
     instrument: { symbol: spec.instruments[0].symbol, tick, lot },
     driver,
     checksQuietBook: true,
