@@ -130,7 +130,10 @@ test("a desk goes on with its second provider's prices and returns, and neither 
     eventually(async () => {
       const status = start("status --json");
       await status.exit;
-      expect(JSON.parse(/^{[^]*}$/m.exec(status.output)?.[0] ?? "")).toMatchObject({ positions: [{ bid }], feeds: [{ name: "X" }, ...feeds] });
+      expect(JSON.parse(/^{[^]*}$/m.exec(status.output)?.[0] ?? "")).toMatchObject({
+        positions: [{ bid }],
+        feeds: [{ name: "X" }, ...feeds],
+      });
     });
   const cut = (provider: LoopbackVenue): void => {
     provider.isDown = true;

@@ -104,7 +104,7 @@ export class FollowedMarket {
           reference: this.#reference,
         },
       ],
-      providers: providers,
+      providers,
       policy,
       host: this.#host(name, (alarm) => {
         if (alarm.kind === "failedOver" && providers[alarm.from].vendor !== providers[alarm.to].vendor)
