@@ -181,13 +181,12 @@ test("a provider whose stream flows without a book gives way", async () => {
   expect([books.at(-1), shown()[0]]).toEqual(["95", "X from one: without a book while another has one"]);
 });
 
-test("the first vendor's last quote is not laid over the second's book", async () => {
-  const { first, books, pass } = followTwo();
+test("one vendor's last quote is not laid over the next one's book", async () => {
+  const { second, books, pass } = followTwo((first) => (first.connectMs = 2_500));
   await pass(2);
   const numbers = { sequence: 6_000_000, firstSequence: 0, previousSequence: 0, checksum: undefined };
   const prices = { bidTicks: 101, bidLots: 1, askTicks: 110, askLots: 1 };
-  first.send({ kind: "quote", market: 0, eventNs: 2e9, receiveNs: 2e9, ...numbers, ...prices });
-  first.cut();
-  await pass(1);
-  expect(books).toEqual(["99", "101,99", "95"]);
+  second.send({ kind: "quote", market: 0, eventNs: 2e9, receiveNs: 2e9, ...numbers, ...prices });
+  await pass(2);
+  expect(books).toEqual(["95", "101,95", "99"]);
 });
