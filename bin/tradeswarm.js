@@ -46,7 +46,7 @@ async function runHere() {
   // A timer or a socket that an agent has left open must not keep the process alive.
   if (
     process.exitCode !== 0 ||
-    /^(?:run|replay|backtest|sweep|worker|parity|serve|paper|live|policy)$/.test(process.argv[2])
+    /^(?:run|replay|backtest|sweep|worker|parity|serve|paper|live|policy|chain)$/.test(process.argv[2])
   )
     setTimeout(() => process.stdout.write("", () => process.exit()), LINGER_MS).unref();
 }

@@ -154,7 +154,16 @@ export const PARTS: readonly Part[] = [
   {
     name: "chain",
     tier: "full",
-    own: ["src/chain", "src/connectors/ethereum", "src/cli/ethereum", "contracts", "test/contracts", "test/ethereum"],
+    own: [
+      "src/chain",
+      "src/connectors/ethereum",
+      "src/cli/ethereum",
+      "src/lab/bridge",
+      "examples/bridge",
+      "contracts",
+      "test/contracts",
+      "test/ethereum",
+    ],
   },
   {
     name: "fleet",

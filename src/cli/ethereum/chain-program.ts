@@ -26,7 +26,9 @@ export function addChainCommand(command: Command, exitWith: (code: number) => vo
     });
   command
     .command("bridge")
-    .description("run a scenario in which an agent arbitrages two local chains, and moves its inventory over a bridge")
+    .description(
+      "run a scenario in which your agent or a built-in one trades on two local chains, and moves its inventory over a bridge",
+    )
     .argument("<scenario>", "a YAML file with chains, agent, bridge and events")
     .addOption(sharedOption("json", "print the result as JSON, with the books of each block"))
     .action(async (file: string, options: { json?: boolean }) => {

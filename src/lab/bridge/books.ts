@@ -3,6 +3,7 @@ import { type Address, erc20Abi } from "viem";
 import { HASH_TIME_LOCK } from "../../chain/compiled/hash-time-lock.ts";
 import type { SwapLeg, SwapTerms } from "../../chain/cross-chain/swap-party.ts";
 import { LOCK_STATUSES, type LockState } from "../../chain/cross-chain/swap-rules.ts";
+import { smallest } from "../../chain/erc20.ts";
 import type { TokenSymbol } from "./scenario.ts";
 import { ONE_WETH, type Side } from "./sides.ts";
 
@@ -14,6 +15,8 @@ export interface Books {
   readonly free: readonly Holdings[];
   /** Its share of what is in hash time locks. */
   readonly inTransit: Holdings;
+  /** The open swaps for which it has yet to lock. Their tokens are still in `free`. */
+  readonly unlocked: readonly SwapTerms[];
 }
 
 /** A transfer is an atomic swap of a token for itself on the other chain. The agent initiates it. */
@@ -27,6 +30,7 @@ export interface Transfer {
 /** A lock belongs to its receiver while the secret is out and there is time to claim, and to its sender otherwise. */
 export async function readBooks(sides: readonly Side[], owner: Address, open: readonly SwapTerms[]): Promise<Books> {
   const inTransit = { WETH: 0n, USDC: 0n };
+  const unlocked: SwapTerms[] = [];
   for (const terms of open) {
     const { symbol, from } = transferOf(sides, terms);
     const legs = [terms.initiator, terms.responder];
@@ -34,9 +38,10 @@ export async function readBooks(sides: readonly Side[], owner: Address, open: re
     for (const [index, { sender, receiver, amount }] of legs.entries()) {
       const isOwed = locks[1 - index].status === "claimed" && locks[index].timeLeft > 0;
       if (locks[index].status === "locked" && (isOwed ? receiver : sender) === owner) inTransit[symbol] += amount;
+      if (locks[index].status === "absent" && sender === owner) unlocked.push(terms);
     }
   }
-  return { free: await Promise.all(sides.map((side) => holdingsOf(side, owner))), inTransit };
+  return { free: await Promise.all(sides.map((side) => holdingsOf(side, owner))), inTransit, unlocked };
 }
 
 export async function holdingsOf({ node, tokens }: Side, owner: Address): Promise<Holdings> {
@@ -58,6 +63,12 @@ export function sumOf(parts: readonly Partial<Holdings>[]): Holdings {
     WETH: 0n,
     USDC: 0n,
   });
+}
+
+/** What is left of `whole` without the parts, and never less than nothing. */
+export function restOf(whole: Holdings, parts: readonly Partial<Holdings>[]): Holdings {
+  const { WETH, USDC } = sumOf(parts);
+  return { WETH: whole.WETH - smallest(WETH, whole.WETH), USDC: whole.USDC - smallest(USDC, whole.USDC) };
 }
 
 export function ownedIn({ free, inTransit }: Books): Holdings {

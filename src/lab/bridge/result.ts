@@ -28,7 +28,7 @@ export interface BridgeResult {
     readonly free: readonly Decimals[];
     readonly inTransit: Decimals;
   }[];
-  /** Empty if the sum was conserved in every block, and nobody lost funds in a swap. */
+  /** Empty if the sum was conserved in every block, nobody lost funds in a swap, and a user's agent did not fail. */
   readonly problems: readonly string[];
 }
 
@@ -39,7 +39,8 @@ interface Played {
   readonly problems: readonly string[];
 }
 
-const OUTCOMES = { swapped: "arrived", kept: "refunded", lost: "lost", open: "open" };
+/** A transfer's outcome, by that of its swap. */
+export const OUTCOMES = { swapped: "arrived", kept: "refunded", lost: "lost", open: "open" } as const;
 
 export function resultOf({ scenes, parties, gasWei, problems }: Played): BridgeResult {
   const [first, last] = [scenes[0], scenes[scenes.length - 1]];
@@ -71,8 +72,8 @@ export function resultOf({ scenes, parties, gasWei, problems }: Played): BridgeR
       to: last.sides[1 - from].name,
       outcome: OUTCOMES[outcome ?? "open"],
     })),
-    blocks: scenes.map(({ time, reserves, agent }) => ({
-      seconds: time - first.time,
+    blocks: scenes.map(({ seconds, reserves, agent }) => ({
+      seconds,
       prices: reserves.map((pool) => decimalOf(priceOf(pool))),
       free: agent.free.map(decimalsOf),
       inTransit: decimalsOf(agent.inTransit),

@@ -3,12 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { DEADLINE_MARGINS } from "../../chain/cross-chain/swap-offer.ts";
+import { swapId } from "../../chain/cross-chain/swap-store.ts";
 import { amountText, parseAmount } from "../../chain/erc20.ts";
 import { LOCAL_CHAIN_IDS } from "../../chain/local/anvil.ts";
 import { LocalChain } from "../../chain/local/local-chain.ts";
-import { arbitrage, type Phase } from "./arbitrageur.ts";
+import { arbitrage } from "./arbitrageur.ts";
 import { type Holdings, holdingsOf, ownedIn, readBooks, sumOf } from "./books.ts";
-import { Party, type Scene } from "./party.ts";
+import type { BridgePhase } from "./define-bridge-agent.ts";
+import { OwnAgent } from "./own-agent.ts";
+import { type Acts, Party, type Scene } from "./party.ts";
 import { provide } from "./provider.ts";
 import { type BridgeResult, resultOf } from "./result.ts";
 import { ASSETS, type BridgeScenario, SYMBOLS } from "./scenario.ts";
@@ -22,8 +25,13 @@ export interface BridgeRunOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Plays a scenario on two local nodes, block by block, and goes on after its duration until no transfer is open. */
+/**
+ * Plays a scenario on two local nodes, block by block, and goes on after its duration until no transfer is open.
+ * @throws {UserError} if `agent.file` holds no agent that can be made
+ */
 export async function runBridge(scenario: BridgeScenario, options: BridgeRunOptions = {}): Promise<BridgeResult> {
+  const { file } = scenario.agent;
+  const own = file === undefined ? undefined : await OwnAgent.load(file, scenario);
   const root = mkdtempSync(join(tmpdir(), "tradeswarm-bridge-"));
   const nodes: LocalChain[] = [];
   let run: BridgeRun | undefined;
@@ -34,7 +42,7 @@ export async function runBridge(scenario: BridgeScenario, options: BridgeRunOpti
       );
     const sides = await Promise.all(nodes.map((node, index) => deploySide(node, scenario, index)));
     for (const side of sides) await writeWallets(side, root, scenario.confirmations);
-    run = new BridgeRun(scenario, sides, root, options);
+    run = new BridgeRun(scenario, sides, root, { ...options, own });
     return await run.play();
   } finally {
     await run?.close();
@@ -43,18 +51,20 @@ export async function runBridge(scenario: BridgeScenario, options: BridgeRunOpti
   }
 }
 
+type RunOptions = BridgeRunOptions & { readonly own: OwnAgent | undefined };
+
 class BridgeRun {
   readonly #scenario: BridgeScenario;
   readonly #sides: readonly Side[];
   readonly #root: string;
-  readonly #options: BridgeRunOptions;
+  readonly #options: RunOptions;
   readonly #parties: Record<PartyName, Party>;
   readonly #downUntil = { agent: 0, bridge: 0 };
   readonly #problems: string[] = [];
   #seconds = 0;
   #openingSum: Holdings | undefined;
 
-  constructor(scenario: BridgeScenario, sides: readonly Side[], root: string, options: BridgeRunOptions) {
+  constructor(scenario: BridgeScenario, sides: readonly Side[], root: string, options: RunOptions) {
     this.#scenario = scenario;
     this.#sides = sides;
     this.#root = root;
@@ -64,9 +74,11 @@ class BridgeRun {
 
   async play(): Promise<BridgeResult> {
     const { duration, blockTime, bridge, events } = this.#scenario;
+    const { own } = this.#options;
     const byBlock = Map.groupBy(events, ({ at }) => Math.floor(at / blockTime));
     const openingWei = await this.#agentsEther();
     const scenes: Scene[] = [];
+    let tradingEnd = duration;
     for (; ; this.#seconds += blockTime) {
       this.#options.signal?.throwIfAborted();
       const due = byBlock.get(this.#seconds / blockTime) ?? [];
@@ -79,13 +91,15 @@ class BridgeRun {
         const outages = due.flatMap((event) => ("kill" in event && event.kill === name ? [event.for] : []));
         await this.#turn(name, scene, outages.length === 0 ? undefined : Math.max(...outages));
       }
-      const calmSince = Math.max(duration, ...Object.values(this.#downUntil));
+      if (own?.failure !== undefined) tradingEnd = Math.min(tradingEnd, this.#seconds);
+      const calmSince = Math.max(tradingEnd, ...Object.values(this.#downUntil));
       const isBusy = Object.values(this.#parties).some((party) => party.openSwaps.length > 0 || party.hasPending);
       if (this.#seconds >= calmSince && !isBusy) break;
       if (this.#seconds < calmSince + 3 * DEADLINE_MARGINS.initiator * bridge.margin) continue;
       this.#problems.push("a transfer or a trade is still open, long after its deadline");
       break;
     }
+    if (own?.failure !== undefined) this.#problems.unshift(own.failure);
     const gasWei = openingWei - (await this.#agentsEther());
     return resultOf({ scenes, parties: this.#parties, gasWei, problems: this.#problems });
   }
@@ -99,7 +113,7 @@ class BridgeRun {
     const party = this.#parties[name];
     if (this.#seconds >= this.#downUntil[name]) {
       await party.wake();
-      for await (const act of name === "agent" ? arbitrage(party, scene, this.#phase()) : provide(party, scene)) {
+      for await (const act of name === "agent" ? this.#agentsActs(scene) : provide(party, scene)) {
         this.#log(`the ${name} ${act}`);
         if (outage !== undefined) break;
       }
@@ -107,11 +121,19 @@ class BridgeRun {
     if (outage === undefined) return;
     await party.close();
     this.#parties[name] = this.#newParty(name);
+    if (name === "agent") this.#options.own?.forget();
     this.#downUntil[name] = Math.max(this.#downUntil[name], this.#seconds + outage);
     this.#log(`the ${name} is killed`);
   }
 
-  #phase(): Phase {
+  #agentsActs(scene: Scene): Acts {
+    const { own } = this.#options;
+    const party = this.#parties.agent;
+    if (own === undefined) return arbitrage(party, scene, this.#phase());
+    return own.play(party, scene, this.#phase(), (text) => this.#log(`the agent ${text}`));
+  }
+
+  #phase(): BridgePhase {
     const { duration, bridge } = this.#scenario;
     if (this.#seconds < duration) return "trading";
     // A bridge that never answers would be asked for ever.
@@ -138,8 +160,10 @@ class BridgeRun {
       PARTIES.map((name) => readBooks(sides, ADDRESSES[name], this.#parties[name].openSwaps)),
     );
     const reserves = await Promise.all(sides.map((side) => holdingsOf(side, side.pool.address)));
-    const time = START_SECONDS + this.#seconds;
-    return { scenario: this.#scenario, sides, time, agent, bridge, reserves, offers: this.#parties.agent.openSwaps };
+    const offers = this.#parties.agent.openSwaps;
+    const unanswered = offers.filter((terms) => !this.#parties.bridge.store.has(swapId({ terms, role: "responder" })));
+    const clock = { seconds: this.#seconds, time: START_SECONDS + this.#seconds };
+    return { scenario: this.#scenario, sides, ...clock, agent, bridge, reserves, offers, unanswered };
   }
 
   /** The locks' own balances are left out, so the sum holds only if each locked token is in exactly one party's books. */

@@ -1,8 +1,10 @@
+import { dirname, resolve } from "node:path";
 import { z } from "zod";
 
 import { type Asset, parseAmount } from "../../chain/erc20.ts";
 import { expectation, innermost } from "../../core/expectation.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import { isFile } from "../../runs/code/source-files.ts";
 import { count, decimal, duration, name } from "../../world/scenario/fields.ts";
 import type { Finding, Path } from "../../world/scenario/finding.ts";
 import { refuse } from "../../world/scenario/parse.ts";
@@ -34,7 +36,15 @@ const schema = z.strictObject({
   blockTime: seconds.refine((time) => time > 0, "expected at least 1s"),
   confirmations: z.int().min(1).max(20).default(2),
   chains: z.array(z.strictObject({ name, price: usdc, liquidity: weth })).length(2),
-  agent: z.strictObject({ holds, tradeMax: usdc, transferMin: usdc, inTransitMax: usdc, profitMin: usdc.prefault(10) }),
+  agent: z.strictObject({
+    file: z.string().min(1).optional(),
+    parameters: z.record(z.string(), z.unknown()).optional(),
+    holds,
+    tradeMax: usdc,
+    transferMin: usdc,
+    inTransitMax: usdc,
+    profitMin: usdc.optional(),
+  }),
   bridge: z.strictObject({
     holds,
     feeBps: z.int().min(0).max(1000),
@@ -57,14 +67,15 @@ const schema = z.strictObject({
     .default([]),
 });
 
-/** As docs/reference/bridge.md describes it. Times are in seconds, and amounts in the tokens' smallest units. */
+/** As docs/reference/bridge.md describes it. Times are in seconds, and amounts in the tokens' smallest units. `agent.file` is absolute. */
 export type BridgeScenario = z.output<typeof schema>;
 
 /** @throws {UserError} with the line and column of each problem */
 export function parseBridgeScenario(text: string, file: string): BridgeScenario {
   const source = new YamlSource(text, file);
   const { data, error } = schema.safeParse(source.value, { error: expectation });
-  const findings = data === undefined ? error.issues.flatMap(innermost) : check(data);
+  if (data?.agent.file !== undefined) data.agent.file = resolve(dirname(file), data.agent.file);
+  const findings = data === undefined ? error.issues.flatMap(innermost) : [...check(data), ...checkAgent(data)];
   if (data === undefined || findings.length > 0) throw refuse(file, findings, source);
   return data;
 }
@@ -98,5 +109,19 @@ function check(scenario: BridgeScenario): Finding[] {
       expect(event.depth <= confirmations, at("depth"), `at most the ${confirmations} confirmations`);
     }
   }
+  return findings;
+}
+
+function checkAgent({ agent: { file, parameters, profitMin } }: BridgeScenario): Finding[] {
+  const findings: Finding[] = [];
+  const report = (field: string, message: string): void => void findings.push({ path: ["agent", field], message });
+  if (file === undefined) {
+    if (parameters !== undefined) report("parameters", "the built-in agent has none: name your own in agent.file");
+    return findings;
+  }
+  if (profitMin !== undefined) report("profitMin", "only the built-in agent reads it: give yours agent.parameters");
+  if (!/\.[cm]?[jt]s$/.test(file))
+    report("file", "expected a file in TypeScript or JavaScript, since only these have defineBridgeAgent");
+  else if (!isFile(file)) report("file", `there is no file ${file}`);
   return findings;
 }

@@ -1,6 +1,15 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, type Hex, keccak256, maxUint256, parseEther, parseGwei } from "viem";
+import {
+  type Address,
+  decodeFunctionData,
+  type Hex,
+  isAddressEqual,
+  keccak256,
+  maxUint256,
+  parseEther,
+  parseGwei,
+} from "viem";
 
 import type { Call } from "../../chain/call.ts";
 import { HASH_TIME_LOCK } from "../../chain/compiled/hash-time-lock.ts";
@@ -9,7 +18,7 @@ import type { Token } from "../../chain/erc20.ts";
 import { createPool, deployUniswap, testTokenCall } from "../../chain/local/deploy-uniswap.ts";
 import { devAccount } from "../../chain/local/dev-accounts.ts";
 import type { LocalChain } from "../../chain/local/local-chain.ts";
-import type { UniswapContracts } from "../../chain/uniswap/abi.ts";
+import { type UniswapContracts, V2_ABI } from "../../chain/uniswap/abi.ts";
 import type { PoolKey } from "../../chain/uniswap/read-pool.ts";
 import { swapCall, type SwapOrder } from "../../chain/uniswap/swaps.ts";
 import { SETTINGS_FILE } from "../../chain/wallet/settings.ts";
@@ -109,4 +118,12 @@ export async function mineAt({ node }: Side, time: number): Promise<void> {
 export function poolCall({ uniswap, tokens }: Side, sold: TokenSymbol, order: Omit<SwapOrder, "route">): Call {
   const path = [tokens[sold].address, tokens[sold === "WETH" ? "USDC" : "WETH"].address];
   return swapCall(uniswap, { ...order, route: { version: 2, tokens: path } });
+}
+
+/** Reads back a `poolCall` for an exact amount of WETH, which is negative for a sale. @returns undefined for another call */
+export function swapOfCall({ uniswap }: Side, { to, data }: Call): { weth: bigint; limit: bigint } | undefined {
+  if (data === undefined || !isAddressEqual(to, uniswap.v2Router)) return undefined;
+  const { functionName, args } = decodeFunctionData({ abi: V2_ABI, data });
+  if (functionName === "swapTokensForExactTokens") return { weth: args[0], limit: args[1] };
+  return functionName === "swapExactTokensForTokens" ? { weth: -args[0], limit: args[1] } : undefined;
 }

@@ -1,6 +1,5 @@
 import type { AgentCode } from "../../agents/guard/isolation.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
-import type { AgentFactory } from "../../agents/port.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Service } from "../../kernel/outside.ts";
@@ -56,7 +55,7 @@ export class FileWatch {
     return this;
   }
 
-  factory(create: AgentFactory): AgentFactory {
+  factory<Setup, Made>(create: (setup: Setup) => Made): (setup: Setup) => Made {
     return (setup) => {
       const agent = runningOwner();
       if (agent !== undefined) {
