@@ -41,6 +41,7 @@ jobs:
           - guide
           - tools
           - package
+          - image
           - wheel
           - freqtrade
           - chain

@@ -131,8 +131,9 @@ export const PARTS: readonly Part[] = [
   {
     name: "package",
     tier: "full",
-    own: [...PACKAGING, "package.json", "scripts/prepare.js", "scripts/set-up.js", "ops/Dockerfile", "test/package"],
+    own: [...PACKAGING, "package.json", "scripts/prepare.js", "scripts/set-up.js", "test/package"],
   },
+  { name: "image", tier: "full", own: [...PACKAGING, "ops/Dockerfile", "ops/compose.yaml", "test/image"] },
   {
     name: "wheel",
     tier: "full",

@@ -12,5 +12,5 @@ export const ALL_TESTS: Suite = {
 /** It leaves out the tests that need a registry, a language model, Chromium or Kafka. */
 export const SOAK: Suite = {
   include: ["{src,test}/**/*.soak.ts", ...ALL_TESTS.include],
-  exclude: [...ALL_TESTS.exclude, "test/{package,real-model,browser,kafka}/*.test.ts"],
+  exclude: [...ALL_TESTS.exclude, "test/{package,image,real-model,browser,kafka}/*.test.ts"],
 };

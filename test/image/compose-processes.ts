@@ -7,7 +7,7 @@ import { onTestFinished } from "vitest";
 
 import { ROOT } from "../e2e/command-line.ts";
 import { freePort } from "../ops/running-prometheus.ts";
-import type { ImageFolder } from "./image-folder.ts";
+import type { BuiltImage } from "./built-image.ts";
 
 interface Service {
   readonly build?: object;
@@ -29,12 +29,12 @@ export interface ServiceProcess {
 /** Runs the services of ops/compose.yaml as processes. Each exposed port becomes a free one on loopback. */
 export class ComposeProcesses {
   readonly services: Readonly<Record<string, Service>>;
-  readonly #image: ImageFolder;
+  readonly #image: BuiltImage;
   readonly #folder: string;
   readonly #ports = new Map<string, number>();
 
   /** Has Compose itself validate and resolve the file, which needs no engine. */
-  constructor(image: ImageFolder, folder: string) {
+  constructor(image: BuiltImage, folder: string) {
     this.#image = image;
     this.#folder = folder;
     const args = ["-f", join(ROOT, "ops/compose.yaml"), "config", "--format=json"];
