@@ -12,11 +12,12 @@ export const MAIN_OPTIONS: Readonly<Partial<Record<string, string>>> = {
   live: "exchange symbol cash confirm testnet set interval leverage limit duration notify desk port print-scenario",
   rehearse: "exchange symbol set interval cash leverage limit duration instrument desk port metrics print-scenario",
   exchange: "port host account holds permission inject pace seed duration fresh data fix-port json",
+  export: "series out format from to agent instrument venue kind source market-data follow after json",
 };
 
 /** The topics of the long help, in its order. */
 export const OPTION_TOPICS: Readonly<Record<string, string>> = {
-  Strategy: "set config interval weight rebalance-now delay timeout",
+  Strategy: "set config interval weight rebalance-now delay timeout agents",
   Search: "vary where search trials seeds objective walk-forward measure trial-timeout mcp",
   Training: "ahead penalty online onnx table",
   Data: "data symbol from to funding extra-data extra-delay benchmark",
@@ -37,5 +38,6 @@ export const OPTION_TOPICS: Readonly<Record<string, string>> = {
   Standby: "standby peer listen lease lease-time without-standby",
   Monitoring: "dashboard no-dashboard demo notify telegram-user tell-alerts metrics traces",
   Serving: "port host tls fix-port fix-dictionary",
+  "Rows of an export": "series format agent kind source market-data follow after",
   Output: "out runs results keep-all print-scenario json quiet",
 };
