@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { calibrate } from "../../src/lab/twin/calibrate.ts";
 import { isClose, missOf } from "../../src/lab/twin/report/findings.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { describeWithRecording } from "../recordings.ts";
 
 describeWithRecording("market/lobster/LOBSTER_SampleFile_AMZN_2012-06-21_5.zip", "the twin of AMZN", (path) => {
@@ -23,10 +24,11 @@ describeWithRecording("market/lobster/LOBSTER_SampleFile_AMZN_2012-06-21_5.zip",
   });
 });
 
+/** Binance's three markets were recorded in the same minutes, so one of them stands for all outside the soak. */
+const AT_BINANCE = extent({ suite: ["spot_btcusdt"], soak: ["spot_btcusdt", "usdm_btcusdt", "cm_btcusd_perp"] });
+
 for (const file of [
-  "market/binance-raw-l2/cm_btcusd_perp_20240808.raw.gz",
-  "market/binance-raw-l2/spot_btcusdt_20240808.raw.gz",
-  "market/binance-raw-l2/usdm_btcusdt_20240808.raw.gz",
+  ...AT_BINANCE.map((market) => `market/binance-raw-l2/${market}_20240808.raw.gz`),
   "cme/dbn/ESH4-2023-12-25.mbo.dbn.zst",
 ]) {
   describeWithRecording(file, `the twin of ${file}`, (path) => {
