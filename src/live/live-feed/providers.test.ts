@@ -14,6 +14,8 @@ const GRIDS = { tick: decimalGrid("1"), lot: decimalGrid("1") };
 class Vendor {
   isReachable = true;
   hasSnapshots = true;
+  /** Its socket stays open, and nothing comes. */
+  isFrozen = false;
   connectMs = 10;
   /** How long its trades are on their way. */
   lagMs = 0;
@@ -68,7 +70,7 @@ class Vendor {
   }
 
   send(message: FeedText | FeedMessage): void {
-    this.#line?.onText(JSON.stringify(message));
+    if (!this.isFrozen) this.#line?.onText(JSON.stringify(message));
   }
 
   #answer(line: FeedLineOptions): void {
@@ -189,4 +191,18 @@ test("one vendor's last quote is not laid over the next one's book", async () =>
   second.send({ kind: "quote", market: 0, eventNs: 2e9, receiveNs: 2e9, ...numbers, ...prices });
   await pass(2);
   expect(books).toEqual(["95", "101,95", "99"]);
+});
+
+test("a provider that hangs is not gone back to when its reserve dies, but when it talks again", async () => {
+  const { first, second, books, pass, shown } = followTwo();
+  await pass(5);
+  first.isFrozen = true;
+  await pass(10);
+  second.cut();
+  await pass(10);
+  expect(shown()[0]).toBe("X from one: silent while another one talks");
+  expect(books.slice(1)).not.toContain("99");
+  first.isFrozen = false;
+  await pass(10);
+  expect([books.at(-1), shown()[0]]).toEqual(["99", "X from one: in use"]);
 });
