@@ -11,12 +11,11 @@ import { printable } from "../../core/printable.ts";
 import { GrowingRows } from "../../live/results/growing-rows.ts";
 import { NdjsonWriter } from "../../runs/compliance-log/ndjson-writer.ts";
 import { isSession } from "../../runs/kinds/run-files.ts";
-import { runMeantBy } from "../../runs/kinds/run-kinds.ts";
 import { type FillRow, RESULT_FILES } from "../../runs/summary/session-results.ts";
 import { isReaderGone, StdoutSink } from "../shell/stdout-sink.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { filterOf, logRowOf } from "./desk-log-rows.ts";
-import { openTapes, type TapedResults } from "./desk-tapes.ts";
+import { openTapes, resultsMeantBy, type TapedResults } from "./desk-tapes.ts";
 import type { ExportCommandOptions } from "./export-options.ts";
 
 const POLL_MS = 50;
@@ -82,7 +81,7 @@ export class FillFollower {
     this.#run = run;
     this.#options = options;
     this.#output = output;
-    this.#results = resolve(runMeantBy(run));
+    this.#results = resolve(resultsMeantBy(run));
     this.#reading = reading;
     this.#rows = rowsOf(reading);
     this.#awaitedKey = options.after;
@@ -96,18 +95,20 @@ export class FillFollower {
     }
     if (this.#awaitedKey !== undefined)
       throw new UserError(
-        `--after: no fill of ${this.#reading.desk.name} has the key ${printable(this.#awaitedKey)}. Leave it out to get all fills`,
+        `--after: no fill of ${this.#reading.desk.name} has the key ${printable(this.#awaitedKey)}. Leave it out to get all that are in ${this.#results}`,
       );
   }
 
   /** Goes with the desk if that has begun to write into another folder. */
   async checkFolder(): Promise<void> {
-    const results = resolve(runMeantBy(this.#run));
+    const results = resolve(resultsMeantBy(this.#run));
     if (results === this.#results || !isSession(results)) return;
     await this.printNewFills();
     this.#results = results;
     this.#reading = await readingOf(this.#run, this.#options);
     this.#rows = rowsOf(this.#reading);
+    this.#hasRead = false;
+    this.#output.log(`${this.#reading.desk.name} now writes into ${results}, whose fills follow`);
   }
 
   /** The folder may now be that of a new desk, whose keys and times are others. */
@@ -146,7 +147,7 @@ function checkOptions({ kind, source = "venue", format = "ndjson" }: ExportComma
 }
 
 async function readingOf(run: string, options: ExportCommandOptions): Promise<Reading> {
-  const results = runMeantBy(run);
+  const results = resultsMeantBy(run);
   if (!isSession(results))
     throw new UserError(
       `--follow: expected the folder of a paper or live desk that has started, but ${run} has no session`,
