@@ -195,3 +195,12 @@ test.each([
   expect(stderr).toMatch(message);
   expect(code).toBe(2);
 });
+
+test("an agent may begin with cash alone, and its file is not taken for a scenario", async () => {
+  const agent = { holds: { WETH: 0, USDC: 50_000 } };
+  const create = `() => ({ onBlock(agent) { if (agent.nowNs === 0) agent.buy("east", { qty: 1 }); } })`;
+  const { result } = await playAgent(place.path, create, { duration: "1m", agent });
+  expect(result.problems).toEqual([]);
+  expect(result.blocks.at(-1)?.free.map(({ WETH }) => WETH)).toEqual(["1", "0"]);
+  expect((await place.run("chain", "bridge", place.write("own.ts", ""))).stderr).toContain("expected a scenario");
+});

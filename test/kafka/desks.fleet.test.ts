@@ -121,8 +121,8 @@ test("signals reach a desk once and in order through crashes of the desks and th
 });
 
 test("paper refuses an address that cannot work before it starts the market", async () => {
-  vi.stubEnv("TRADESWARM_BUS", `kafka://desk:${PASSWORD}@127.0.0.1/signals`);
-  const { code, stderr } = await place.run("paper", join(import.meta.dirname, "../../examples/bus/two-desks.yaml"));
+  const scenario = join(import.meta.dirname, "../../examples/bus/two-desks.yaml");
+  const { code, stderr } = await place.start("paper", scenario, "--bus", "kafka://127.0.0.1/signals").ended;
   expect(stderr).toMatch(/^error: --bus: expected no path after Kafka's address/);
   expect(code).toBe(2);
 });

@@ -8,10 +8,13 @@ import type { BridgeScenario } from "../../lab/bridge/scenario.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
+import { isStrategyFile } from "../trade/strategy-options.ts";
 
 /** `tradeswarm chain bridge <scenario>`. @returns the exit code */
 export async function bridgeCommand(file: string, { json }: { readonly json?: boolean }): Promise<number> {
   const terminal = createTerminal({});
+  if (isStrategyFile(file))
+    throw new UserError(`${file}: expected a scenario in YAML, which names an agent's file as agent.file`);
   const text = textOf(file);
   installLocalChain((message) => terminal.log(message));
   const [{ parseBridgeScenario }, { runBridge }] = await withChainPackages("a bridge", () =>

@@ -29,6 +29,10 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   );
   const terms = new Option("--terms <json>", "internal: set by paper and live").hideHelp();
   const keepAll = new Option("--keep-all", "keep all recorded sessions and every row of the equity curve");
+  const bus = new Option(
+    "--bus <url>",
+    "share signals, notes and messages over NATS, Redis or Kafka (default: TRADESWARM_BUS)",
+  );
 
   addStrategyFlags(command("paper"))
     .description("trade a strategy or a scenario on paper, in real time")
@@ -39,6 +43,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(sharedOption("fresh", "archive the current paper account and start a new one"))
     .option("--simulated", "mirror the exchange's order books in a simulated market; accounts reset at each start")
     .addOption(keepAll)
+    .addOption(bus)
     .addOption(sharedOption("recording"))
     .addOption(sharedOption("dashboardPort"))
     .addOption(
@@ -48,6 +53,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(quiet)
     .action(async (file: string, more: string[], options: TradeOptions) => {
       const { tradeCommand } = await import("./trade-command.ts");
+      // The desks' processes inherit it.
+      if (options.bus !== undefined) process.env["TRADESWARM_BUS"] = options.bus;
       exitWith(await tradeCommand("paper", [file, ...more], withExchangeFlags(options)));
     });
 
@@ -152,7 +159,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(sharedOption("supervise"))
     .addOption(sharedOption("noSupervise"))
     .option("--standby", "run as a standby for the desk in the same folder, and take over if it dies")
-    .option("--bus <url>", "share signals, notes and messages over NATS, Redis or Kafka (default: TRADESWARM_BUS)")
+    .addOption(bus)
     .option("--traces <url>", "send a trace of each order to an OpenTelemetry collector, such as http://collector:4318")
     .option("--peer <host:port>", "the desk's other host: one of the two trades, the other copies its journal", address)
     .addOption(sharedOption("listen", "with --peer: address to listen on for the other host"))

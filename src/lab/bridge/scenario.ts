@@ -22,12 +22,20 @@ const BLOCKS_MAX = 10_000;
 const seconds = duration
   .transform((ns) => ns / NS_PER_SECOND)
   .refine(Number.isInteger, { error: "expected whole seconds", abort: true });
-const amountText = decimal.refine((text) => /^\d{1,9}(\.\d{1,6})?$/.test(text) && Number(text) > 0, {
+const AMOUNT = /^\d{1,9}(\.\d{1,6})?$/;
+const amountText = decimal.refine((text) => AMOUNT.test(text) && Number(text) > 0, {
   error: "expected a number above 0 and below a billion, with at most 6 decimals",
   abort: true,
 });
+const balanceText = decimal.refine((text) => AMOUNT.test(text), {
+  error: "expected a number from 0 to below a billion, with at most 6 decimals",
+  abort: true,
+});
 const [weth, usdc] = SYMBOLS.map((symbol) => amountText.transform((text) => parseAmount(ASSETS[symbol], text)));
-const holds = z.strictObject({ WETH: weth, USDC: usdc });
+const holds = z.strictObject({
+  WETH: balanceText.transform((text) => parseAmount(ASSETS.WETH, text)),
+  USDC: balanceText.transform((text) => parseAmount(ASSETS.USDC, text)),
+});
 
 const schema = z.strictObject({
   version: z.literal(1),
