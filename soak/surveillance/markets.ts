@@ -57,7 +57,7 @@ export interface Verdict {
 /** Every shipped scenario that needs no outside data and no chain, and the markets of the surveillance study. */
 export function auditedMarkets(): AuditedMarket[] {
   // The files in examples/swarm list members, and are no scenarios.
-  const exclude = ["scenarios/ethereum/**", "examples/swarm/**"];
+  const exclude = ["scenarios/ethereum/**", "examples/bridge/**", "examples/swarm/**"];
   const shipped = globSync("{scenarios,examples}/**/*.yaml", { cwd: ROOT, exclude })
     .toSorted()
     .map((name) => ({ name, scenario: readScenario(join(ROOT, name), undefined) }))
