@@ -29,13 +29,12 @@ export function benchFeatures(options: FeatureBenchOptions = {}): BenchRow[] {
   const mids = Array.from({ length: 1_000 }, () => 10_000 + random.integer(-50, 50));
   const quote = { ...HEAD, kind: "quote", bidTicks: 0, askTicks: 0, bidLots: 5, askLots: 7 } as Writable<QuoteEvent>;
   const trade: TradeEvent = { ...HEAD, kind: "trade", tradeId: "", priceTicks: 10_000, qtyLots: 3, aggressor: 0 };
-  // What a venue says beside its book comes seldom, and stands until it is said anew.
+  // What a venue says beside its book comes seldom. It is said before each reading, since a mark price expires.
   const statistics: readonly MarketEvent[] = [
     { ...HEAD, kind: "ticker", lastTicks: 10_000, volumeLots: 5_000, vwapTicks: 10_000 },
     { ...HEAD, kind: "markPrice", markTicks: 10_000 },
     { ...HEAD, kind: "fundingRate", rate: 0.0001, nextNs: 0 },
   ];
-  for (const event of statistics) store.onMarketEvent(event, 0);
   let nowNs = 0;
   let read = 0;
   const keep = (): void => {
@@ -49,6 +48,7 @@ export function benchFeatures(options: FeatureBenchOptions = {}): BenchRow[] {
       quote.askTicks = quote.bidTicks + 2;
       store.onMarketEvent(quote, nowNs);
     }
+    for (const event of statistics) store.onMarketEvent(event, nowNs);
   };
   const readAll = (): void => {
     for (let count = 0; count < events; count++) read += store.valueAt(0, count % FEATURE_KIND_NAMES.length, nowNs);

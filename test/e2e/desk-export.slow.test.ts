@@ -63,7 +63,11 @@ test("a live swarm that was killed and runs on gives its log and its features", 
       expect(rows).toContainEqual(expect.objectContaining({ kind, strategy, epoch: 2, basis: "replay" }));
   expect(Date.now() - Date.parse(String(rows[0]["utc"]))).toBeLessThan(600_000);
 
-  const keysOf = (fills: Row[]): unknown[] => fills.flatMap(({ key }) => key ?? []).toSorted();
+  const keysOf = (fills: Row[]): string[] =>
+    fills
+      .flatMap(({ key }) => key ?? [])
+      .map(String)
+      .toSorted();
   await eventually(() => expect(keysOf(rowsIn(followed))).toEqual(keysOf(rows)));
   expect(new Set(keysOf(rows)).size).toBe(ownFills().length);
   follower.child.kill("SIGINT");

@@ -105,14 +105,14 @@ test("it stays with its desk when a link moves on, and goes with the desk into n
 
 test("a desk's folder stands for that desk alone, also if its paper run has another", async () => {
   for (const name of ["holder", "other"])
-    cpSync(place.file("live/results"), place.file(`shared/desks/${name}`), { recursive: true });
-  place.write("shared/desks/other/fills.ndjson", linesOf({ fillId: "11" }));
+    cpSync(place.file("live/results"), place.file(`both/desks/${name}`), { recursive: true });
+  place.write("both/desks/other/fills.ndjson", linesOf({ fillId: "11" }));
   place.write("own/journal.db", "");
   place.write("own/venues.json", JSON.stringify({ desk: "holder", exchanges: [] }));
-  place.write(`own/${PAPER_RUN_FILE}`, "../shared");
+  place.write(`own/${PAPER_RUN_FILE}`, "../both");
   expect(await (await follow({}, "own")).nextIds()).toEqual(["10"]);
   expect(rowsIn((await place.run("export", "own", "--kind", "fill")).stdout)).toMatchObject([{ fillId: "10" }]);
-  await expect(follow({}, "shared")).rejects.toThrow("--follow takes one desk");
+  await expect(follow({}, "both")).rejects.toThrow("--follow takes one desk");
 });
 
 test.each([

@@ -85,6 +85,7 @@ function rates(millionthsMin: number): fc.Arbitrary<number> {
 
 const VALUES: { [Name in PlanName]: fc.Arbitrary<RunPlan[Name]> } = {
   weight: texts,
+  provider: texts,
   config: fc.constant("my config.json"),
   market: text,
   exchange: fc.uniqueArray(venue, { minLength: 1 }),

@@ -18,7 +18,7 @@ function readAll(rows: GrowingRows) {
   return lines;
 }
 
-test("each row comes once and in order, whenever it is read and wherever a crash tears a line", () => {
+test("each row comes once and in order, whenever it is read and wherever a crash tears a line", async () => {
   const path = newPath();
   const act = fc.oneof(fc.constantFrom("write", "read"), fc.nat(12));
   const property = fc.property(fc.array(act, { maxLength: 30 }), (acts) => {
@@ -40,7 +40,7 @@ test("each row comes once and in order, whenever it is read and wherever a crash
     }
     expect([...read, ...readAll(rows)]).toEqual(written);
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test.each([
