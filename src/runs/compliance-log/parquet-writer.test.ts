@@ -126,7 +126,7 @@ test("cells come back from any pattern of gaps and repeats, and the bounds of ea
 test("only filled cells are touched", () => {
   using set = vi.spyOn(ParquetColumn.prototype, "set");
   const row = new LogRow();
-  for (const place of [COLUMNS.length - 1, 0]) row.set(place, place === 0 ? 5 : "1.5");
+  for (const place of [columnPlace("targetPrice"), 0]) row.set(place, place === 0 ? 5 : "1.5");
   new ParquetLogWriter(new MemoryByteSink()).write(row);
   expect(set.mock.calls).toEqual([
     [0, 5],
