@@ -109,7 +109,12 @@ export function percentText(fraction: number | undefined): string {
   return fraction === undefined ? UNKNOWN : `${numberText((100 * fraction).toFixed(2))}%`;
 }
 
-const PLAIN = new Intl.NumberFormat("en", { maximumSignificantDigits: 7 });
+/** Seven digits, and the cents of a larger number. */
+const PLAIN = new Intl.NumberFormat("en", {
+  maximumSignificantDigits: 7,
+  maximumFractionDigits: 2,
+  roundingPriority: "morePrecision",
+});
 
 /** A number that lies on no grid, such as an average price or an indicator. */
 export function plainText(value: number | undefined): string {
@@ -123,6 +128,13 @@ export function durationText(ns: number | null): string {
   if (ns >= DAY_NS) return `${Number((ns / DAY_NS).toFixed(1))} d`;
   if (ns >= 3_600e9) return `${Number((ns / 3_600e9).toFixed(1))} h`;
   return ns < 120e9 ? `${Number((ns / 1e9).toFixed(ns < 1e10 ? 1 : 0))} s` : `${Math.round(ns / 60e9)} min`;
+}
+
+/** Such as "4 h bars". Months differ in length, so they are not counted in days. */
+export function barsText(lengthNs: number): string {
+  const months = Math.round(lengthNs / (30.44 * DAY_NS));
+  if (months === 0 || Math.abs(lengthNs / DAY_NS - 30.44 * months) > 3) return `${durationText(lengthNs)} bars`;
+  return months === 1 ? "Monthly bars" : `${months}-month bars`;
 }
 
 /** `grossExposureMax` or `gross_exposure_max` as "Gross exposure max". */

@@ -22,6 +22,8 @@ export interface BacktestOptions extends StageOptions, Askers {
   readonly openColumn?: OpenColumn | undefined;
   /** Receives the tables of the strategy, or of each member that is one. */
   readonly onTables?: ((tables: ComputedTables) => void) | undefined;
+  /** Receives the strategy, or each member, before its agents start. */
+  readonly onStage?: ((stage: Stage, sleeves: readonly Sleeve[]) => void) | undefined;
   /** For a swarm with `traders`. It comes with the inputs, so that other backtests need not load the AI trader. */
   readonly castingOf?: ((trader: CandleTrader) => Pick<BacktestOptions, "cast" | "accountOf">) | undefined;
   /** Makes `agent.desk.account` for the agent of `cast`. */

@@ -10,6 +10,8 @@ import { withConsole } from "./host/agent-console.ts";
 import { type RecordedAnswer, ofServices, serviceFindings } from "./model-calls/answers.ts";
 import type { BacktestInputs } from "./inputs/backtest-inputs.ts";
 import type { ComputedTables } from "./host/backtest-tables.ts";
+import type { RecordedCharts } from "../runs/charts/write-charts.ts";
+import { BacktestCharts } from "./charts/backtest-charts.ts";
 import { budgetOf, shortenedFindings } from "./checks/budget.ts";
 import { checksOf, unambiguousFindings } from "./checks/rerun-checks.ts";
 import { memberChecks } from "./checks/without-members.ts";
@@ -51,6 +53,8 @@ interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision" |
   readonly file: string | undefined;
   /** Whether the agent's logs go where it sends them, and not to stderr. */
   readonly keepsConsole?: boolean;
+  /** False if the run is not going to be stored. */
+  readonly keepsCharts?: boolean;
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   readonly show?: (share: number, text: string) => void;
@@ -64,6 +68,7 @@ interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision" |
 export interface CheckedBacktest {
   readonly record: BacktestRecord;
   readonly orders: readonly Checkpoint[];
+  readonly charts?: RecordedCharts | undefined;
   readonly layers: LayerRow[] | undefined;
   /** Of a maker that was checked. */
   readonly harderMarkets?: readonly HarderMarket[];
@@ -97,7 +102,9 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const options = { ...settings, ...inputs, onProgress };
   const tape = new OrderTape();
   const tables: ComputedTables[] = [];
+  const recorder = job.keepsCharts === false ? undefined : new BacktestCharts();
   const listeners = {
+    onStage: recorder?.onStage,
     onCommand: tape.onCommand,
     onDivided: job.onDivided,
     onDecision: job.onDecision,
@@ -111,6 +118,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
       inputs.services,
     ),
   );
+  const charts = recorder?.finish(record);
   const peer = connectedPeerOf(file);
   const paid = job.isCostConfirmed === true ? undefined : peer;
   const isChecked = job.isChecked && paid === undefined;
@@ -156,8 +164,10 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const outcomes = new Map<Check, CheckOutcome>(checks.map((check) => [check, { finding: pendingFinding(check) }]));
   const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, job.isChecked ? paid : undefined)];
   if (isCompared && paid !== undefined) settled.push(uncomparedFinding(paid));
-  const sofar = (): CheckedBacktest =>
-    withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
+  const sofar = (): CheckedBacktest => ({
+    ...withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests }),
+    charts,
+  });
 
   const interruption = job.onRun?.(sofar(), checks);
   for (const check of checks) {

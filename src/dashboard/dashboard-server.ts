@@ -16,7 +16,7 @@ import type { Seek } from "./seeker.ts";
 import type { DashboardSource, ProjectRuns } from "./source.ts";
 import type { Detail } from "./update-stream.ts";
 import { UpdateStream } from "./update-stream.ts";
-import type { TradeChart, TradeList } from "../runs/dashboard/trades/trade-views.ts";
+import { tradesFor } from "./trades/trade-routes.ts";
 
 // An import would also load the WebSocket client, which a short run would notice.
 const { createServer } = process.getBuiltinModule("node:http");
@@ -265,7 +265,6 @@ export class DashboardServer {
     const timeNs = numberIn(url, "timeNs");
     const query = { agent, market, timeMs: timeNs === undefined ? undefined : timeNs / 1e6 };
     const { charts, status } = this.#source;
-    // A backtest has its charts only at its end.
     if (status.phase === "loading") await this.#source.reach?.(END);
     const chart = await charts?.chart(query);
     if (chart === undefined)
@@ -275,22 +274,6 @@ export class DashboardServer {
     // The strategy had not started by then.
     return replayed === "null" ? JSON.stringify({ ...chart, candles: [], exits: [], isForgotten: false }) : replayed;
   }
-}
-
-async function tradesFor(
-  { trades, status }: DashboardSource,
-  { pathname, searchParams }: URL,
-): Promise<TradeList | TradeChart> {
-  const [desk, key] = [searchParams.get("desk"), searchParams.get("key")];
-  const problems =
-    status.phase === "running"
-      ? ["A desk in a served market keeps no results. Start it with --results to see its trades."]
-      : [];
-  const list = (await trades?.list(desk)) ?? { originMs: null, trades: [], problems };
-  if (pathname === "/api/trades") return list;
-  const trade = list.trades.find((each) => each.key === key);
-  if (trades === undefined || trade === undefined) throw new UserError(`key: expected that of a trade, found ${key}`);
-  return trades.chart(trade, desk);
 }
 
 function numberIn({ searchParams }: URL, name: string): number | undefined {

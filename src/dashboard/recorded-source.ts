@@ -9,25 +9,23 @@ import type { RunResult, Update } from "../runs/dashboard/protocol.ts";
 import { runInfo } from "../runs/dashboard/run-info.ts";
 import type { RunInfo, RunStatus } from "../runs/dashboard/state.ts";
 import { departureText } from "../runs/departure-text.ts";
-import { isBacktest, isSession } from "../runs/kinds/run-files.ts";
+import { isSession } from "../runs/kinds/run-files.ts";
 import { kindOf } from "../runs/kinds/run-kinds.ts";
 import { reopenRun } from "../runs/reopen-run.ts";
 import { replayRun } from "../runs/replay-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import type { World } from "../world/world.ts";
 import { openIntact } from "./intact-journal.ts";
-import { checkedBacktestPlayback } from "./playback/backtest-playback.ts";
 import { sessionMode, sessionPlayback } from "./playback/session-playback.ts";
 import type { Playback } from "./playback/playback.ts";
 import { END } from "./playback/playback.ts";
 import type { ArchiveOptions } from "./run-archive.ts";
 import { RunArchive } from "./run-archive.ts";
-import { replayedResult, storedResult } from "./run-result.ts";
+import { storedResult } from "./run-result.ts";
 import type { DashboardSource } from "./source.ts";
 import { SessionTrades } from "./trades/session-trades.ts";
-import { hasStoredTrades, StoredTrades } from "./trades/stored-trades.ts";
 
-/** A run's folder. It is replayed once against its journal, and shown as far as that succeeds. */
+/** The folder of a simulation or of a desk's results. It is replayed once against its journal, and shown as far as that succeeds. */
 export class RecordedSource implements DashboardSource {
   readonly archive: RunArchive;
   /** Resolves when there is something to show, and when the replay is over. Neither rejects. */
@@ -40,15 +38,12 @@ export class RecordedSource implements DashboardSource {
   #info: RunInfo | undefined;
   #clock: Playback["clock"] = { events: 0, nowNs: 0 };
   #feed: Playback["feed"] | undefined;
-  /** The stored one, or else that of a backtest's replay. */
-  #result: RunResult | undefined;
-  /** Set if nothing of a replay is shown. */
-  #storedTrades: StoredTrades | undefined;
+  readonly #result: RunResult | undefined;
 
   /** @throws {UserError} if the folder holds no run */
   constructor(options: ArchiveOptions, signal: AbortSignal) {
     const kind = kindOf(options.folder)?.name;
-    const isRun = kind === "backtest" || kind === "simulation" || isSession(options.folder);
+    const isRun = kind === "simulation" || isSession(options.folder);
     const folder = relative(".", isRun ? realpathSync(options.folder) : RunDirectory.open(options.folder).path) || ".";
     this.#options = { ...options, folder };
     this.archive = new RunArchive(this.#options, () => ({
@@ -61,14 +56,9 @@ export class RecordedSource implements DashboardSource {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.loaded = this.#replay(signal, resolve)
       .catch((error: unknown) => {
-        // Only its end vouches for a backtest's rerun.
-        if (isBacktest(folder)) this.#dropReplay();
         this.#problems.push(`The run cannot be replayed${this.#feed ? " any further" : ""}: ${errorText(error)}`);
       })
-      .finally(() => {
-        if (this.#feed === undefined && hasStoredTrades(folder)) this.#storedTrades = new StoredTrades(folder);
-        this.#phase = "ended";
-      });
+      .finally(() => (this.#phase = "ended"));
     this.opened = Promise.race([promise, this.loaded]);
   }
 
@@ -82,7 +72,7 @@ export class RecordedSource implements DashboardSource {
 
   get trades(): DashboardSource["trades"] {
     const { folder } = this.#options;
-    return isSession(folder) ? new SessionTrades(folder) : (this.#feed?.trades ?? this.#storedTrades);
+    return isSession(folder) ? new SessionTrades(folder) : this.#feed?.trades;
   }
 
   get charts(): DashboardSource["charts"] {
@@ -91,24 +81,19 @@ export class RecordedSource implements DashboardSource {
 
   get status(): DashboardSource["status"] {
     const { folder } = this.#options;
-    // A backtest without a stored summary gets one from its replay, unless that fails.
-    const hasSummary = this.#result !== undefined || (this.#phase === "loading" && isBacktest(folder));
     return {
       phase: this.#phase,
       folder,
       pace: null,
-      can: hasSummary ? [...this.#can, "summary"] : this.#can,
+      can: this.#result === undefined ? this.#can : [...this.#can, "summary"],
       ...(this.#result?.summary.madeUp !== undefined && { hasMadeUpPrices: true }),
-      ...(this.#storedTrades !== undefined && { showsStoredTrades: true }),
       problems: this.#problems,
     };
   }
 
-  async result(desk: string | null): Promise<RunResult | undefined> {
+  result(desk: string | null): Promise<RunResult | undefined> {
     const { folder } = this.#options;
-    if (isSession(folder)) return storedResult(folder, desk);
-    if (this.#result === undefined) await this.loaded;
-    return this.#result;
+    return Promise.resolve(isSession(folder) ? storedResult(folder, desk) : this.#result);
   }
 
   reach(): Promise<void> {
@@ -120,25 +105,16 @@ export class RecordedSource implements DashboardSource {
     return emptySnapshot(this.#options.folder, status, this.#info);
   }
 
-  #dropReplay(): void {
-    this.#feed = undefined;
-    this.#clock = { events: 0, nowNs: 0 };
-    this.#can = this.#can.filter((ability) => ability !== "seek");
-  }
-
   async #replay(signal: AbortSignal, onOpened: () => void): Promise<void> {
     const { folder, data, agents } = this.#options;
-    if (isBacktest(folder) || isSession(folder)) {
-      const playback = await (isBacktest(folder)
-        ? checkedBacktestPlayback(this.#options)
-        : sessionPlayback(this.#options, { isThorough: true }));
+    if (isSession(folder)) {
+      const playback = await sessionPlayback(this.#options, { isThorough: true });
       this.#clock = playback.clock;
       this.#feed = playback.feed;
       this.#can.push("seek");
       onOpened();
       await playback.advance(END, signal);
       this.#problems.push(...playback.problems);
-      this.#result ??= playback.record && replayedResult(playback.record);
       return;
     }
     const directory = RunDirectory.open(folder);
@@ -193,6 +169,6 @@ export function emptySnapshot(folder: string, status: RunStatus, run: RunInfo = 
 
 function unknownRun(folder: string): RunInfo {
   const times = { startNs: 0, durationNs: NS_PER_SECOND, barNs: NS_PER_SECOND };
-  const mode = isBacktest(folder) ? "BACKTEST" : isSession(folder) ? sessionMode(folder) : "SIM";
+  const mode = isSession(folder) ? sessionMode(folder) : "SIM";
   return { name: basename(dirname(folder)), mode, seed: 0, agents: 0, ...times, markets: [], parameters: {} };
 }

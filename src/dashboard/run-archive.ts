@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url";
 import { UserError } from "../core/errors.ts";
 import type { Command } from "../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../runs/dashboard/state.ts";
+import { isBacktest } from "../runs/kinds/run-files.ts";
+import { BacktestSource } from "./backtest/backtest-source.ts";
 import { SeekerProcess } from "./seeker-process.ts";
 import type { RunLocation } from "./playback/playback.ts";
 import { END } from "./playback/playback.ts";
@@ -64,6 +66,10 @@ export class RunArchive {
   /** @returns an `Update` as JSON */
   endOf(run: string, present: RunStatus): Promise<string> {
     const folder = this.other(run);
+    if (isBacktest(folder)) {
+      const source = new BacktestSource(folder);
+      return Promise.resolve(JSON.stringify(source.update({ ...present, ...source.status, can: [] })));
+    }
     if (this.#compared?.folder !== folder) {
       this.#compared?.seeker.close();
       this.#compared = { folder, seeker: new SeekerProcess({ ...this.#options, folder }) };

@@ -1,3 +1,6 @@
+const LINE_COLOURS = ["delay-3", "warning", "delay-1", "delay-4", "text-2", "delay-2"];
+const LINE_DASHES = [[], [7, 4], [2, 3], [9, 3, 2, 3]];
+
 /** A design token's value, for canvases, which cannot read CSS variables. */
 export function cssToken(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
@@ -30,5 +33,10 @@ export function traceTriangle(
 
 /** The token of the colour for one of several lines. */
 export function lineColour(index: number): string {
-  return ["delay-3", "warning", "delay-1", "delay-4", "text-2", "delay-2"][index % 6];
+  return LINE_COLOURS[index % LINE_COLOURS.length];
+}
+
+/** Lengths of stroke and gap in pixels, which tell apart the lines of one colour. The first of each is solid. */
+export function lineDash(index: number): number[] {
+  return LINE_DASHES[Math.floor(index / LINE_COLOURS.length) % LINE_DASHES.length];
 }

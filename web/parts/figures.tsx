@@ -36,10 +36,25 @@ export function FactList({ facts }: { facts: Readonly<Record<string, ReactNode>>
 }
 
 /** An entry of a chart's legend. */
-export function Swatch({ colour, children }: { colour: string; children: ReactNode }): ReactNode {
+export function Swatch({
+  colour,
+  dash,
+  children,
+}: {
+  colour: string;
+  dash?: number[];
+  children: ReactNode;
+}): ReactNode {
   return (
     <span className="swatch">
-      <i style={{ background: `var(--${colour})` }} /> {children}
+      {dash === undefined ? (
+        <i style={{ background: `var(--${colour})` }} />
+      ) : (
+        <svg width="24" height="8" aria-hidden>
+          <path d="M0 4H24" style={{ stroke: `var(--${colour})` }} strokeWidth="3" strokeDasharray={dash.join()} />
+        </svg>
+      )}{" "}
+      {children}
     </span>
   );
 }

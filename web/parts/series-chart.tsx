@@ -1,6 +1,6 @@
 import { axisText, clockText, numberText } from "../format.ts";
 import { type Flight, useFlight } from "../session/flight.ts";
-import { cssToken, lineColour } from "./drawing.ts";
+import { cssToken, lineColour, lineDash } from "./drawing.ts";
 import type { DashboardState, Row } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import UPlot from "uplot";
@@ -75,7 +75,11 @@ export function SeriesChart({
     };
     const lines =
       colour === "each"
-        ? data.map((_, index) => ({ stroke: cssToken(lineColour(index)), spanGaps: true }))
+        ? data.map((_, index) => ({
+            stroke: cssToken(lineColour(index)),
+            dash: lineDash(index).map((px) => px * devicePixelRatio),
+            spanGaps: true,
+          }))
         : [
             { stroke: cssToken(colour), fill: `${cssToken(colour)}22` },
             second === undefined ? { stroke: cssToken("text"), dash: [5, 3] } : { stroke: cssToken(second) },

@@ -1,6 +1,6 @@
 import { withTrueMinus } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
-import { lineColour } from "../parts/drawing.ts";
+import { lineColour, lineDash } from "../parts/drawing.ts";
 import { Profit, Swatch } from "../parts/figures.tsx";
 import { Panel } from "../parts/panel.tsx";
 import { SeriesChart } from "../parts/series-chart.tsx";
@@ -12,7 +12,7 @@ import type UPlot from "uplot";
 
 const WITHOUT = "Without it";
 
-/** Each member's profit over the replayed backtest, in the colours of the members' table. */
+/** Each member's profit over the backtest, in the colours of the members' table. */
 export function MemberCurvesPanel({ members }: { members: readonly MemberResult[] }): ReactNode {
   const { now, history } = useFlight().live;
   const data = useMemo((): UPlot.AlignedData => {
@@ -30,12 +30,17 @@ export function MemberCurvesPanel({ members }: { members: readonly MemberResult[
 }
 
 export function MembersPanel({ members }: { members: readonly MemberResult[] }): ReactNode {
+  const { go } = useFlight();
+  const showTrades = ({ name }: MemberResult): void =>
+    go({ view: "trades", member: name, trade: undefined, fill: undefined });
   const gainText = (share: number | null): string => withTrueMinus(signed(percentText(share)));
   const hasReruns = members.some(({ without }) => without !== null);
   const nameCell = (member: MemberResult): ReactNode => (
-    <Swatch colour={lineColour(members.indexOf(member))}>
-      <b title={member.name}>{member.name}</b>
-    </Swatch>
+    <button className="member" title={`The trades of ${member.name}`} onClick={() => showTrades(member)}>
+      <Swatch colour={lineColour(members.indexOf(member))} dash={lineDash(members.indexOf(member))}>
+        <b>{member.name}</b>
+      </Swatch>
+    </button>
   );
   const without: Column<MemberResult> = [WITHOUT, 12, (member) => gainText(member.without?.return ?? null)];
   return (
@@ -43,6 +48,7 @@ export function MembersPanel({ members }: { members: readonly MemberResult[] }):
       <Table
         rows={members}
         rowPx={34}
+        onRow={showTrades}
         empty={["No members", "A swarm’s members appear here."]}
         minor={["Weight", "Drawdown", "Sharpe"]}
         columns={[

@@ -16,6 +16,7 @@ export type Address = Readonly<
       | "other"
       | "change"
       | "closed"
+      | "member"
       | "trade"
       | "fill",
       string | undefined
@@ -66,5 +67,5 @@ export function atEvent(event: number): Address {
 
 /** The trade to which a fill belongs. */
 export function atFill({ timeNs, market, agent }: { timeNs: number; market: number; agent: string }): Address {
-  return { view: "trades", trade: undefined, fill: `${timeNs} ${market} ${agent}` };
+  return { view: "trades", trade: undefined, member: undefined, fill: `${timeNs} ${market} ${agent}` };
 }

@@ -5,7 +5,7 @@ import { RunBar } from "./run-bar.tsx";
 import { withMemberNames } from "../member-names.ts";
 import { Tour } from "./tour.tsx";
 import { flightOf } from "../session/flight.ts";
-import { type Address, NOW, useAddress } from "../session/address.ts";
+import { type Address, useAddress } from "../session/address.ts";
 import { useConnection } from "../session/turns.ts";
 import { usePast } from "../session/past.ts";
 import { ErrorBoundary } from "../parts/panel.tsx";
@@ -24,7 +24,11 @@ export function App(): ReactNode {
   const id = live?.status.folder.split("/").slice(-2).join("/") || undefined;
   const isOtherRun = id !== undefined && asked.run !== undefined && asked.run !== id;
   const address: Address = useMemo(() => (isOtherRun ? { view: asked.view } : asked), [asked, isOtherRun]);
-  const go = (next: Address): void => change({ ...(isOtherRun && { ...NOW, decision: undefined }), ...next, run: id });
+  const go = (next: Address): void => {
+    // What was chosen in another run means nothing in this one.
+    const forgotten = Object.keys(isOtherRun ? asked : {}).map((name) => [name, undefined] as const);
+    change({ ...Object.fromEntries(forgotten), view: asked.view, ...next, run: id });
+  };
   useEffect(() => {
     if (asked.run === undefined && id !== undefined) change({ run: id });
   }, [asked.run, id]);

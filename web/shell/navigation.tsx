@@ -29,6 +29,7 @@ import {
   SunMoon,
   Users,
 } from "lucide-react";
+import { fromReplay, showsStoredEnd } from "../time/not-stored.tsx";
 import { TradesView } from "../trades/trades-view.tsx";
 import { RunsView } from "../views/runs.tsx";
 import { SwarmView } from "../views/swarm.tsx";
@@ -65,22 +66,25 @@ const VIEWS: readonly View[] = [
   {
     name: "decisions",
     icon: <MessageSquareText size={20} />,
-    Content: paced(DecisionsView, 250),
-    applies: ({ desk, live }) =>
-      desk !== undefined || live.history.intents.length > 0 || live.history.decisions.length > 0,
+    Content: paced(fromReplay(DecisionsView), 250),
+    applies: (flight) =>
+      hasDesk(flight) ||
+      flight.live.history.intents.length > 0 ||
+      flight.live.history.decisions.length > 0 ||
+      (flight.run.isSwarm === true && flight.live.now.agents.some(({ isAi }) => isAi)),
   },
   {
     name: "risk",
     icon: <Shield size={20} />,
-    Content: paced(RiskView, 250),
-    applies: ({ desk }) => desk !== undefined,
+    Content: paced(fromReplay(RiskView), 250),
+    applies: hasDesk,
   },
   {
     name: "trades",
     icon: <ChartCandlestick size={20} />,
     Content: paced(TradesView, 1_000),
-    applies: ({ run, desk, live, status }) =>
-      status.showsStoredTrades === true ||
+    applies: ({ run, desk, live }) =>
+      run.isOnBars === true ||
       desk !== undefined ||
       live.history.fills.length > 0 ||
       run.mode === "PAPER" ||
@@ -118,6 +122,11 @@ const VIEWS: readonly View[] = [
 const RUNS: View = { name: "runs", icon: <List size={20} />, Content: paced(RunsView, 1_000) };
 
 const WITHOUT_REPLAY = new Set(["summary", "trades", "results"]);
+
+/** The end of one strategy's backtest has a desk only in a replay. */
+function hasDesk(flight: Flight): boolean {
+  return flight.desk !== undefined || (showsStoredEnd(flight) && flight.run.isSwarm !== true);
+}
 
 /** The views that have something to show for this run. */
 function viewsOf(flight: Flight): View[] {

@@ -1,5 +1,6 @@
 import { numberText } from "../format.ts";
-import { useFlight } from "../session/flight.ts";
+import { showsStoredEnd } from "./not-stored.tsx";
+import { type Flight, useFlight } from "../session/flight.ts";
 import { useCommand } from "../session/api.ts";
 import { NOW, atEvent, atTime } from "../session/address.ts";
 import { useKeys } from "../session/keys.ts";
@@ -14,7 +15,8 @@ const PLAYBACK_TICK_MS = 100;
 
 /** At the present of a running simulation, play and speed steer the run itself. In the past they steer the replay. */
 export function Timeline(): ReactNode {
-  const { run, live, now, history, status, address, isSeeking, go } = useFlight();
+  const flight = useFlight();
+  const { run, live, now, history, status, address, isSeeking, go } = flight;
   const [receipt, send] = useCommand(status.commands);
   const [replaySpeed, setReplaySpeed] = useState(10);
   const isPast = (address.time ?? address.event) !== undefined;
@@ -56,8 +58,10 @@ export function Timeline(): ReactNode {
       ",": () => seek(Math.max(...stops().filter((stop) => stop < event))),
       ".": () => seek(Math.min(...stops().filter((stop) => stop > event))),
     }),
+    ...(canSeek && run.isOnBars === true && backtestKeys(flight)),
   };
   useKeys(keys);
+  const eventText = showsStoredEnd(flight) ? "The end" : `Event ${numberText(now.event)}`;
   const control = (key: string, label: string, Icon: LucideIcon): ReactNode =>
     keys[key] && (
       <button className="button" aria-label={label} title={label} onClick={keys[key]}>
@@ -93,7 +97,7 @@ export function Timeline(): ReactNode {
               {steersRun && <option value="max">Max</option>}
             </select>
           )}
-          <small className="event">{isSeeking && !address.play ? "Seeking…" : `Event ${numberText(now.event)}`}</small>
+          <small className="event">{isSeeking && !address.play ? "Seeking…" : eventText}</small>
         </div>
       </div>
       <Track timeNs={timeNs} />
@@ -112,6 +116,20 @@ export function Timeline(): ReactNode {
       )}
     </section>
   );
+}
+
+/** A backtest's stored end has no numbers of events, so these steps go by the time. */
+function backtestKeys(flight: Flight): Record<string, () => void> {
+  const { now, live, history, go } = flight;
+  const seek = (timeNs: number): void => go(timeNs >= live.now.timeNs ? NOW : atTime(Math.max(0, timeNs)));
+  const stops = (): number[] =>
+    [history.decisions, history.intents, history.fills, live.history.fills].flat().map(({ timeNs }) => timeNs);
+  return {
+    ",": () => seek(Math.max(...stops().filter((stop) => stop < now.timeNs))),
+    ".": () => seek(Math.min(...stops().filter((stop) => stop > now.timeNs))),
+    ...(now.timeNs >= live.now.timeNs && { arrowright: () => go(NOW) }),
+    ...(showsStoredEnd(flight) && { arrowleft: () => seek(now.timeNs - 1e6) }),
+  };
 }
 
 function usePlayback(isOn: boolean, onTick: (elapsedMs: number) => void): void {

@@ -26,7 +26,10 @@ export function candleAt(candles: readonly Candle[], timeMs: number): number {
 }
 
 /** The price of a trade's first fill, if a split has restated its entry price since. Candles and fills stay as they were. */
-export function priceBeforeSplit({ side, entryPrice }: TradeView, { fills }: TradeChart): number | undefined {
+export function priceBeforeSplit(
+  { side, entryPrice }: Pick<TradeView, "side" | "entryPrice">,
+  { fills }: TradeChart,
+): number | undefined {
   const prices = fills.filter((fill) => (fill.side === "buy") === (side === "long")).map(({ price }) => price);
   const slack = 1e-6 * Math.abs(entryPrice);
   const isAmong =

@@ -1,58 +1,46 @@
-import { durationText, labelText, moneyText, plainText, UNKNOWN } from "../format.ts";
+import { barsText, labelText, moneyText, plainText, UNKNOWN } from "../format.ts";
 import { useFlight, type Flight } from "../session/flight.ts";
 import { atTime } from "../session/address.ts";
-import { useFetched } from "../session/fetched.ts";
 import { FactList, Profit } from "../parts/figures.tsx";
-import { Empty, Panel } from "../parts/panel.tsx";
+import { Empty, Panel, Tabs } from "../parts/panel.tsx";
 import { Candles } from "./trade-chart.tsx";
-import type { Candle, TradeChart, TradeView } from "../../src/runs/dashboard/trades/trade-views.ts";
+import { exitReasonText } from "../../src/runs/dashboard/trades/exit-reason-text.ts";
+import type { RoundTrip } from "../../src/runs/performance/track-record.ts";
+import type { Candle, ShownTrade, TradeChart } from "../../src/runs/dashboard/trades/trade-views.ts";
 import type { ReactNode } from "react";
 import { candleAt, priceBeforeSplit } from "./lines.ts";
 import type { Drawing } from "./chart-series.ts";
 import { OpeningAdvicePanel } from "../decisions/question.tsx";
 
-export const RENEW_MS = 2_000;
-const EXIT_REASONS = new Map(
-  Object.entries({
-    stop: "Stop",
-    takeProfit: "Take-profit",
-    order: "An order without a tag",
-    operator: "Closed by the operator",
-    outside: "Closed outside the desk",
-  }),
-);
-
-export function tradeTitle({ side, qty, instrument }: TradeView): string {
-  return `${labelText(side)} ${plainText(qty)} ${instrument}`;
+export function tradeTitle({ side, qty, instrument, legs }: RoundTrip): string {
+  return `${legs === undefined ? labelText(side) : "Hedged"} ${plainText(qty)} ${instrument}`;
 }
 
-/** The chart of a trade, its facts, what its strategy saw, and the adviser's answer that opened it. */
-export function TradeDetails({
-  trade,
-  timeText,
-}: {
-  trade: TradeView;
-  timeText: (timeMs: number) => string;
-}): ReactNode {
+interface Subject {
+  readonly shown: ShownTrade;
+  /** Left out where all trades are of one strategy. */
+  readonly owner: string | undefined;
+  readonly timeText: (timeMs: number) => string;
+  readonly onLeg: (leg: number) => void;
+}
+
+/** The chart of a trade or of one of its legs, its facts, what its strategy saw, and the adviser's answer that opened it. */
+export function TradeDetails({ shown: chart, owner, timeText, onLeg }: Subject): ReactNode {
   const flight = useFlight();
-  const { run, desk, status, go } = flight;
-  const { key, entryMs, exitMs, exitReason } = trade;
-  const path = `api/trade?${new URLSearchParams({ key, desk: desk?.name ?? "" }).toString()}`;
-  const { value: chart, error } = useFetched<TradeChart>(
-    path,
-    `${exitReason} ${status.phase}`,
-    status.phase === "running" ? RENEW_MS : undefined,
-  );
+  const { run, status, go } = flight;
+  const { legs, profit: profitOfAll } = chart.trade;
+  const trade = legs?.[chart.leg] ?? chart.trade;
+  const { entryMs, exitMs, exitReason, instrument } = trade;
   const market = run.markets.findIndex(
-    ({ symbol, venue }) => symbol === trade.instrument && venue === (trade.venue ?? venue),
+    ({ symbol, venue }) => [symbol, `${symbol}@${venue}`].includes(instrument) && venue === (trade.venue ?? venue),
   );
-  const own = chart?.candles ?? [];
-  const candles = chart === undefined || own.length > 0 ? own : marketCandles(flight, market, entryMs);
-  const paid = run.isOnBars === true ? chart && priceBeforeSplit(trade, chart) : undefined;
+  const own = chart.candles;
+  const candles = own.length > 0 ? own : marketCandles(flight, market, entryMs);
+  const paid = run.isOnBars === true ? priceBeforeSplit(trade, chart) : undefined;
   const levels = (name: "stop" | "target"): string => {
-    const prices = chart?.exits.flatMap((each) => each[name] ?? []);
-    if (prices === undefined || status.showsStoredTrades === true) return UNKNOWN;
-    return prices.length === 0 ? "None" : [...new Set([prices[0], prices.at(-1)])].map(plainText).join(", moved to ");
+    const prices = chart.exits.flatMap((each) => each[name] ?? []);
+    if (prices.length === 0) return status.showsStoredTrades === true ? UNKNOWN : "None";
+    return [...new Set([prices[0], prices.at(-1)])].map(plainText).join(", moved to ");
   };
   const [atEntry, atExit] = [entryMs, exitMs].map((timeMs) =>
     own.findLast((each) => each.timeMs + each.lengthMs <= timeMs),
@@ -65,22 +53,26 @@ export function TradeDetails({
     <>
       <Panel
         title="Trade"
-        tabs={<h2>{tradeTitle(trade)}</h2>}
+        tabs={
+          legs === undefined ? (
+            <h2>{tradeTitle(trade)}</h2>
+          ) : (
+            <Tabs labels={legs.map((leg) => legTitle(leg))} selected={chart.leg} onSelect={onLeg} />
+          )
+        }
         note={
           candles.length > 0 &&
-          `${durationText(candles[0].lengthMs * 1e6)} bars of the ${own.length > 0 ? "strategy" : "market"}${chart?.isCut ? ", without the trade’s middle" : ""}`
+          `${barsText(candles[0].lengthMs * 1e6)} of ${own.length > 0 ? (owner ?? "the strategy") : "the market"}${chart.isCut ? ", without the trade’s middle" : ""}`
         }
       >
-        {chart && candles.length > 0 ? (
+        {candles.length > 0 ? (
           <Candles
             label={`${candles.length} candles of ${trade.instrument} around the trade`}
             drawing={tradeDrawing(trade, { ...chart, candles })}
             timeText={timeText}
           />
         ) : (
-          <Empty title={chart || error ? "No candles" : "Loading the candles"}>
-            {error ?? (chart && "None were kept for the time of this trade.")}
-          </Empty>
+          <Empty title="No candles">None were kept for the time of this trade.</Empty>
         )}
       </Panel>
       <Panel
@@ -90,7 +82,9 @@ export function TradeDetails({
           market >= 0 && (
             <button
               className="button"
-              onClick={() => go({ ...atTime(entryMs * 1e6), view: "deck", market: String(market) })}
+              onClick={() =>
+                go({ ...atTime(entryMs * 1e6), view: "deck", market: String(market), chart: chart.trade.member })
+              }
             >
               Show in overview
             </button>
@@ -99,27 +93,27 @@ export function TradeDetails({
       >
         <FactList
           facts={{
+            ...(owner !== undefined && { [chart.trade.member === undefined ? "Agent" : "Member"]: owner }),
             Entry: `${plainText(paid ?? trade.entryPrice)} at ${timeText(entryMs)}${paid === undefined ? "" : `, ${plainText(trade.entryPrice)} after splits`}`,
             Tag: trade.tag ?? "None",
             Stop: levels("stop"),
             "Take-profit": levels("target"),
             Exit: exitReason === undefined ? "Still open" : `${plainText(trade.exitPrice)} at ${timeText(exitMs)}`,
-            "Exit reason": exitReason === undefined ? UNKNOWN : (EXIT_REASONS.get(exitReason) ?? exitReason),
+            "Exit reason": exitReason === undefined ? UNKNOWN : exitReasonText(exitReason),
             [`P&L after costs of ${moneyText(String(trade.fees + trade.funding))}`]: (
               <Profit value={String(trade.profit)} />
             ),
+            ...(legs && { "P&L of all legs": <Profit value={String(profitOfAll)} /> }),
           }}
         />
       </Panel>
       <Panel title="What the strategy saw" note="At the last close before">
         {own.length === 0 ? (
-          chart && (
-            <Empty title="No indicators">
-              {status.showsStoredTrades === true
-                ? "They come from a replay of the run."
-                : "They are kept for agents on bars. Decisions has what others saw at each order."}
-            </Empty>
-          )
+          <Empty title="No indicators">
+            {status.showsStoredTrades === true
+              ? "This run has not stored them."
+              : "They are kept for agents on bars. Decisions has what others saw at each order."}
+          </Empty>
         ) : (
           <table className="table seen">
             <thead>
@@ -143,17 +137,21 @@ export function TradeDetails({
           </table>
         )}
       </Panel>
-      {chart?.question && <OpeningAdvicePanel record={chart.question} />}
+      {chart.question && <OpeningAdvicePanel record={chart.question} />}
     </>
   );
 }
 
-function tradeDrawing(trade: TradeView, { candles, exits, fills }: TradeChart): Drawing {
+function legTitle(leg: RoundTrip): string {
+  return leg.venue === undefined ? tradeTitle(leg) : `${tradeTitle(leg)}@${leg.venue}`;
+}
+
+function tradeDrawing(trade: RoundTrip, { candles, exits, fills }: TradeChart): Drawing {
   const { entryMs, exitMs, entryPrice, side, tag, exitReason } = trade;
   const isEntry = (fill: (typeof fills)[number]): boolean => (fill.side === "buy") === (side === "long");
   const labels = new Map([
     [fills.find(isEntry), tag],
-    [fills.findLast((fill) => !isEntry(fill)), exitReason],
+    [fills.findLast((fill) => !isEntry(fill)), exitReason && exitReasonText(exitReason)],
   ]);
   return {
     candles,

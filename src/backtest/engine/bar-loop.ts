@@ -49,6 +49,8 @@ export class BarLoop {
   isAlone = true;
   /** The most that may fill in the present row, because a hedged pair's other leg must follow. */
   lotsMax = Infinity;
+  /** When the last row closes that the venue has traded through. */
+  rowEndMs = NaN;
   readonly ticker: Ticker;
   /** A sleeping market reads these two, and not its parts, which would cost a wide portfolio a further cache miss. */
   readonly #host: BarHost;
@@ -205,6 +207,7 @@ export class BarLoop {
         this.#lotsOfVolume(row.volume, ticker.rows + 1),
       );
     books.extremes.enterRow(row, books.pointValue);
+    this.rowEndMs = row.closeMs;
     desk.venue.finish(ticks);
     if (desk.window !== undefined && row.closeMs > row.openMs && isTraded(ticks, row.volume)) this.#keepWindow(row);
     books.extremes.leaveRow(row, books.pointValue);

@@ -83,6 +83,7 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
     isCompared: false,
     isCostConfirmed: options.confirmCost,
     keepsConsole: true,
+    keepsCharts: runs !== undefined,
     onDecision: advice?.onDecision,
     choices: repeated?.choices,
   });

@@ -1,3 +1,4 @@
+import { writeCharts } from "../../runs/charts/write-charts.ts";
 import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
 import { BACKTEST_FILE, stateKind } from "../../runs/kinds/run-files.ts";
 import { currentVersions } from "../../runs/manifest.ts";
@@ -149,7 +150,8 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
     trials,
     assumptions: withoutSecretFields([...(later.record.assumptions ?? []), ["Command", command] as const]),
   });
-  const results = writeAllTables(run, reported(checked));
+  const { results, trades } = writeAllTables(run, reported(checked));
+  if (checked.charts !== undefined) writeCharts(run, checked.charts, trades);
   if (storing.isReportLate !== true) writeReport(run, results);
   writePerformance(directory, checked, results);
   const complete = (later: CheckedBacktest): Results => {

@@ -9,6 +9,7 @@ import type { DecisionTotals } from "../../trading/decision-log.ts";
 import { askAdviser, type BarQuestion, type RecordedAnswer, serviceAsker } from "../model-calls/answers.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
+import { BacktestCharts } from "../charts/backtest-charts.ts";
 import { noteTraderStep } from "../repeat/trader-choices.ts";
 import { OrderTape } from "../orders/order-tape.ts";
 import { backtest, type BacktestOptions } from "../run-backtest.ts";
@@ -34,6 +35,8 @@ interface TraderJob extends Pick<BacktestOptions, "repeat" | "choices"> {
   /** Replaces some of those, as another history does. */
   readonly variant?: Omit<BacktestOptions, "agent">;
   readonly model: Pick<CappedModel, "answer"> & Partial<Pick<CappedModel, "advise">>;
+  /** Set for the run that is going to be stored. */
+  readonly keepsCharts?: boolean;
   /** Called before each request. */
   readonly onProgress?: (share: number, timeMs: number) => void;
 }
@@ -44,7 +47,7 @@ interface TraderJob extends Pick<BacktestOptions, "repeat" | "choices"> {
  */
 export async function runTrader(
   trader: CandleTrader,
-  { inputs, settings, variant, model, onProgress, repeat, choices }: TraderJob,
+  { inputs, settings, variant, model, onProgress, repeat, choices, keepsCharts }: TraderJob,
 ): Promise<TraderRun> {
   const [tape, log] = [new OrderTape(), new DecisionLog()];
   const steps: Buffer[] = [];
@@ -64,6 +67,7 @@ export async function runTrader(
     lessons.reviews++;
     if (event.failure !== null) lessons.failedReviews++;
   });
+  const recorder = keepsCharts === true ? new BacktestCharts() : undefined;
   const run = backtest({
     ...settings,
     ...(settings.traders === undefined ? withTrader(inputs, trader) : inputs),
@@ -72,6 +76,7 @@ export async function runTrader(
     repeat,
     choices,
     onCommand: tape.onCommand,
+    onStage: recorder?.onStage,
     onDecision: (event) => log.add(event),
   });
   const outside = new Outside(inputs.services);
@@ -115,6 +120,7 @@ export async function runTrader(
     steps,
     answers,
     record: step.value,
+    charts: recorder?.finish(step.value),
     orders: tape.checkpoints,
     layers: undefined,
   };

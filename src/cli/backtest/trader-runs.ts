@@ -259,6 +259,7 @@ export class TraderRuns {
         onProgress,
         repeat,
         choices,
+        keepsCharts: repeat === undefined,
       });
       if (repeat === undefined) this.#finished.set(entrant, run);
       if (choices !== undefined) this.#rolls.set(heat, rollOf(run, choices));

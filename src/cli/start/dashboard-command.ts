@@ -2,13 +2,10 @@ import { once } from "node:events";
 import { ExitCode } from "../../core/errors.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import { DashboardServer } from "../../dashboard/dashboard-server.ts";
-import { RecordedSource } from "../../dashboard/recorded-source.ts";
+import { openRun } from "../../dashboard/open-run.ts";
 import type { ArchiveOptions } from "../../dashboard/run-archive.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { withConsole } from "../../backtest/host/agent-console.ts";
-import { ProjectSource } from "../../dashboard/project/project-source.ts";
-import { DESKS } from "../operate/find-desk.ts";
 import { shellWord } from "../shell/shell-word.ts";
 
 export interface DashboardCommandOptions extends Omit<ArchiveOptions, "folder"> {
@@ -20,6 +17,8 @@ export interface DashboardCommandOptions extends Omit<ArchiveOptions, "folder"> 
 /** `tradeswarm dashboard` @returns the exit code */
 export async function listCommand(options: DashboardCommandOptions): Promise<number> {
   const terminal = createTerminal({});
+  const { ProjectSource } = await import("../../dashboard/project/project-source.ts");
+  const { DESKS } = await import("../operate/find-desk.ts");
   const { signal, release } = onInterrupt();
   try {
     using source = new ProjectSource([options.runs, DESKS, "results"], {
@@ -43,7 +42,7 @@ export async function showBacktest(
   { runs, port, json }: Pick<DashboardCommandOptions, "runs" | "port" | "json">,
 ): Promise<number> {
   if (port !== undefined || (process.stdout.isTTY && process.stdin.isTTY))
-    return withConsole("nowhere", () => dashboardCommand(run, { runs, port, json }));
+    return dashboardCommand(run, { runs, port, json });
   createTerminal({}).log(
     `note: this is no terminal, so the dashboard is not kept open: add --port 0, or run tradeswarm dashboard ${shellWord(run)}`,
   );
@@ -56,13 +55,12 @@ export async function dashboardCommand(run: string, options: DashboardCommandOpt
   const { signal, release } = onInterrupt();
   const over = new AbortController();
   try {
-    const source = new RecordedSource({ ...options, folder: run }, AbortSignal.any([signal, over.signal]));
-    await source.opened;
+    const { source, loaded } = await openRun({ ...options, folder: run }, AbortSignal.any([signal, over.signal]));
     const server = await DashboardServer.open(source, options.port, options.runs);
     terminal.log(`the dashboard of ${source.status.folder}, until Ctrl-C:`);
     if (options.json === true) terminal.log(server.url);
     else terminal.out(server.url);
-    await source.loaded;
+    await loaded;
     for (const problem of source.status.problems) terminal.log(`note: ${problem}`);
     if (!signal.aborted) await once(signal, "abort");
     await server.close();

@@ -5,7 +5,6 @@ import type { Leg } from "../../desk/model/order-leg.ts";
 import type { RiskDecision } from "../../desk/risk/risk-engine.ts";
 import type { BarDesk } from "../../backtest/orders/bar-desk.ts";
 import type { Row } from "../../backtest/engine/bar-cursor.ts";
-import type { BarFacts } from "../../data/bar-types.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { decisionListener } from "../../runs/dashboard/decision-rows.ts";
 import { limitViews } from "../../runs/dashboard/desk-view.ts";
@@ -13,13 +12,11 @@ import { explanation } from "../../runs/dashboard/explanation.ts";
 import type { Draft } from "../../runs/dashboard/history-tables.ts";
 import { HistoryTables } from "../../runs/dashboard/history-tables.ts";
 import type { Update } from "../../runs/dashboard/protocol.ts";
-import { BACKTEST_BARS_MAX, ROWS_MAX } from "../../runs/dashboard/reduce.ts";
-import type { DeskView, IntentRow, PointRow, RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
+import { BACKTEST_BARS_MAX } from "../../runs/dashboard/reduce.ts";
+import type { DeskView, HoldingView, IntentRow, PointRow, RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
 import type { BarFill, BarOrder } from "../../backtest/bars/bar-order.ts";
 import { signOf } from "../../backtest/bars/bar-order.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
-import type { BacktestCharts } from "../trades/backtest-charts.ts";
-import { backtestHoldings, type BacktestTrades } from "../trades/backtest-trades.ts";
 import type { OpenBacktest } from "../../backtest/run-backtest.ts";
 import { Prompts } from "../../runs/decisions/decision-record.ts";
 
@@ -35,9 +32,6 @@ interface Position {
 /** Produces a dashboard's updates from a backtest on bars. A moment is a whole row, dated by its opening. */
 export class BacktestFeed {
   agents: readonly HostedAgent[] = [];
-  /** Set at the end. */
-  trades: BacktestTrades | undefined;
-  readonly charts: BacktestCharts;
   readonly clock = { events: 0, nowNs: 0 };
   readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
   readonly #onStep = decisionListener(DESK, this.#tables);
@@ -56,20 +50,8 @@ export class BacktestFeed {
   #point: Draft<PointRow> | undefined;
   #fills = 0;
 
-  constructor(
-    desks: readonly BarDesk[],
-    {
-      name,
-      seed,
-      bars,
-      currency,
-      ofVenues,
-    }: Pick<OpenBacktest, "currency" | "ofVenues"> & { name: string; seed: number; bars: BarFacts },
-    charts: BacktestCharts,
-  ) {
-    this.charts = charts;
-    const spanMs = bars.lastMs - bars.firstMs;
-    const stepMs = Math.max(1_000, bars.intervalMs);
+  /** @param run as the backtest has stored it */
+  constructor({ desks, currency, ofVenues }: OpenBacktest, run: RunInfo) {
     this.#desk = desks[0];
     this.#ofVenues = ofVenues;
     this.#currency = currency;
@@ -79,33 +61,7 @@ export class BacktestFeed {
       seenTicks: 0,
       closeTicks: 0,
     }));
-    this.#run = {
-      name,
-      mode: "BACKTEST",
-      isOnBars: true,
-      seed,
-      agents: 1,
-      startNs: bars.firstMs * 1e6,
-      durationNs: spanMs * 1e6,
-      barNs:
-        Math.ceil(
-          (spanMs + stepMs) / Math.min(ROWS_MAX.points, Math.floor(BACKTEST_BARS_MAX / desks.length)) / stepMs,
-        ) *
-        stepMs *
-        1e6,
-      markets: desks.map(({ market }) => {
-        const { symbol, quote, tick, lot } = market.instrument;
-        return {
-          venue: ofVenues === undefined || market.venue === "bars" ? DESK : market.venue,
-          symbol,
-          quote,
-          tick: tick.text,
-          lot: lot.text,
-        };
-      }),
-      parameters: {},
-    };
-    charts.list(name, this.#run, bars.intervalMs);
+    this.#run = run;
     for (const position of this.#positions)
       position.desk.observer = {
         onDecided: (order, leg, lots, decision) => this.#onDecided(position, order, { ...leg, lots }, decision),
@@ -234,7 +190,6 @@ export class BacktestFeed {
       fills: this.#fills,
       denied: Object.values(this.#denials).reduce((sum, count) => sum + count, 0),
       state: "trading",
-      charts: this.charts.of(name),
     };
     const markets = this.#positions.map(({ closeTicks }) => ({
       phase: "continuous",
@@ -292,16 +247,25 @@ export class BacktestFeed {
       ),
       limits: limitViews(risk.desk),
       denials: this.#denials,
-      holdings: backtestHoldings(
-        this.agents,
-        this.#positions.map(({ desk }) => desk.market),
-      ),
+      holdings: this.#holdings(),
       strategies: [],
       scopes: [],
       kills: [],
       alerts: [],
       feeds: [],
     };
+  }
+
+  #holdings(): HoldingView[] {
+    return this.agents.flatMap((agent) =>
+      agent.host.port.markets.flatMap((own) => {
+        const lots = agent.position(own);
+        if (lots === 0) return [];
+        const { averageTicks, stopTicks = null, profitTicks = null } = agent.host.port.holding(own);
+        const market = this.#positions.findIndex(({ desk }) => desk.market === own);
+        return { agent: agent.name, market, lots, costTicks: averageTicks, stopTicks, targetTicks: profitTicks };
+      }),
+    );
   }
 
   #ownerOf({ market }: Position): Pick<IntentRow, "desk" | "agent" | "market"> {

@@ -1,9 +1,10 @@
 import { realpathSync } from "node:fs";
-import { setImmediate } from "node:timers/promises";
 import { readBacktestManifest } from "../../backtest/replay/backtest-manifest.ts";
-import { resultHash } from "../../backtest/orders/order-tape.ts";
+import { type Checkpoint, OrderTape, resultHash } from "../../backtest/orders/order-tape.ts";
+import type { ChartIndex } from "../../runs/charts/chart-file.ts";
+import { ChartReader } from "../../runs/charts/chart-reader.ts";
 import { reloadInputs } from "../../backtest/replay/reload-inputs.ts";
-import { type BacktestRecord, openBacktest, runBacktest } from "../../backtest/run-backtest.ts";
+import { type BacktestOptions, type BacktestRecord, openBacktest, runBacktest } from "../../backtest/run-backtest.ts";
 import { rerunBacktest } from "../../backtest/replay/rerun-backtest.ts";
 import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
 import { UserError } from "../../core/errors.ts";
@@ -12,17 +13,9 @@ import { BacktestFeed } from "./backtest-feed.ts";
 import type { Playback, RunLocation } from "./playback.ts";
 import { SwarmFeed } from "./swarm-feed.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
-import type { BacktestInputs } from "../../backtest/inputs/backtest-inputs.ts";
-import type { BacktestSettings } from "../../backtest/settings.ts";
-import { BacktestCharts } from "../trades/backtest-charts.ts";
-import { BacktestTrades } from "../trades/backtest-trades.ts";
-import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 import { SwarmQuestions } from "./swarm-questions.ts";
 
-/** Rows between two chances for the server to answer. */
-const SLICE_ROWS = 10_000;
-
-type Loaded = BacktestSettings & BacktestInputs;
+const DIFFERS = "its rerun differs from the stored result, and tradeswarm replay says where.";
 
 /** A feed, and the steps that fill it. Each yields the time of its rows before it shows them. */
 interface Played {
@@ -31,9 +24,8 @@ interface Played {
 }
 
 interface Rerun {
-  readonly options: Loaded;
-  /** Gives a fresh copy of the agent each time. */
-  readonly load: () => Promise<Loaded>;
+  readonly options: BacktestOptions;
+  readonly stored: ChartIndex;
   readonly onFinished: (record: BacktestRecord) => void;
 }
 
@@ -54,106 +46,72 @@ export async function checkedBacktestPlayback(location: RunLocation): Promise<Pl
 
 /**
  * Repeats a backtest on bars, one row of its data at a time.
- * @throws {UserError} if its files cannot be found as they were; also from `advance`, if it ends with another result
+ * @throws {UserError} if its files cannot be found as they were; also from `advance`, if it does not trade as it did
  */
 export async function backtestPlayback(location: RunLocation): Promise<Playback> {
   const manifest = readBacktestManifest(location.folder);
+  const { index: stored } = new ChartReader(location.folder);
   const problems: string[] = [];
   const onKept = (sentence: string): void => void (problems.includes(sentence) || problems.push(sentence));
-  const load = async (): Promise<Loaded> => ({
-    ...manifest.settings,
-    ...(await reloadInputs(manifest, realpathSync(location.folder), { ...location, onKept })),
-  });
-  let repeated: BacktestRecord | undefined;
+  const inputs = await reloadInputs(manifest, realpathSync(location.folder), { ...location, onKept });
+  const tape = new OrderTape();
   const onFinished = (record: BacktestRecord): void => {
-    if (resultHash(record) !== manifest.result)
-      throw new UserError("its rerun differs from the stored result, and tradeswarm replay says where.");
-    repeated = record;
+    if (resultHash(record) !== manifest.result) throw new UserError(DIFFERS);
   };
-  const rerun = { options: await load(), load, onFinished };
-  const isSwarm = swarmOf(rerun.options.agent) !== undefined;
-  const { feed, rows } = isSwarm ? playSwarm(rerun) : playStrategy(rerun, manifest.period?.toMs);
+  const rerun = {
+    options: { ...manifest.settings, ...inputs, onCommand: tape.onCommand, plots: "none" as const },
+    stored,
+    onFinished,
+  };
+  const { feed, rows } = swarmOf(inputs.agent) === undefined ? playStrategy(rerun) : playSwarm(rerun);
   let next = rows.next();
   return {
     clock: feed.clock,
     feed,
     problems,
-    get record() {
-      return repeated;
-    },
-    async advance(to, signal) {
-      while (next.done !== true && next.value <= to.timeNs && feed.clock.events < to.event) {
-        next = rows.next();
-        if (feed.clock.events % SLICE_ROWS === 0) await setImmediate();
-        if (signal?.aborted === true) return;
-      }
+    advance(to) {
+      while (next.done !== true && next.value <= to.timeNs && feed.clock.events < to.event) next = rows.next();
+      const isSame = isSameSoFar(tape.checkpoints, manifest.orders, stored.originMs + feed.clock.nowNs / 1e6);
+      return isSame ? Promise.resolve() : Promise.reject(new UserError(DIFFERS));
     },
   };
 }
 
-function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Played {
+/** Whether a rerun has sent the stored orders up to a time, as far as their checkpoints tell. Its last one is still open. */
+function isSameSoFar(rerun: readonly Checkpoint[], stored: readonly Checkpoint[], timeMs: number): boolean {
+  const isBehind = (stored.at(rerun.length)?.[0] ?? Infinity) < timeMs;
+  return !isBehind && rerun.slice(0, -1).every(([, digest], at) => digest === stored.at(at)?.[1]);
+}
+
+function playStrategy({ options, stored, onFinished }: Rerun): Played {
   const agents: HostedAgent[] = [];
-  const questions = new TradedQuestions();
-  const charts = new BacktestCharts();
-  const { desks, cursors, originMs, currency, ofVenues, nextMs, step, finish } = openBacktest({
+  const opened = openBacktest({
     ...options,
-    onAgent: (agent) => {
-      agents.push(agent);
-      charts.watch(agent);
-    },
-    onDecision: (event) => {
-      feed.onDecision(event);
-      questions.onStep(event);
-    },
+    onAgent: (agent) => void agents.push(agent),
+    onDecision: (event) => feed.onDecision(event),
   });
-  const lastMs = Math.max(
-    ...[options.bars, ...options.others].filter(({ role }) => role === undefined).map((bars) => bars.lastMs),
-  );
-  const feed: BacktestFeed = new BacktestFeed(
-    desks,
-    {
-      ofVenues,
-      ...options,
-      currency,
-      bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, toMs) },
-    },
-    charts,
-  );
+  const { cursors, nextMs, step, finish } = opened;
+  const feed: BacktestFeed = new BacktestFeed(opened, stored.run);
   feed.agents = agents;
   const rows = (function* (): Generator<number, void> {
     for (let openMs = nextMs(); openMs < Infinity; openMs = nextMs()) {
-      const timeNs = (openMs - originMs) * 1e6;
+      const timeNs = (openMs - stored.originMs) * 1e6;
       yield timeNs;
       feed.beginRow(timeNs);
       for (const [market, cursor] of cursors.entries()) if (cursor.openMs === openMs) feed.addBar(market, cursor);
       step();
       feed.endRow();
     }
-    const record = finish();
-    feed.trades = new BacktestTrades(record, originMs, load, questions);
-    charts.trades = feed.trades;
-    onFinished(record);
+    onFinished(finish());
   })();
   return { feed, rows };
 }
 
-function playSwarm({ options, load, onFinished }: Rerun): Played {
+function playSwarm({ options, stored, onFinished }: Rerun): Played {
   const asked = new SwarmQuestions();
-  const traded = new TradedQuestions();
-  const charts = new BacktestCharts();
-  const record = runBacktest({
-    ...options,
-    plots: "none",
-    onAgent: (agent) => charts.watch(agent),
-    onDecision: (event) => {
-      asked.add(event);
-      traded.onStep(event);
-    },
-  });
+  const record = runBacktest({ ...options, onDecision: (event) => asked.add(event) });
   onFinished(record);
-  const feed = new SwarmFeed(record, options, asked, charts);
-  charts.trades = new BacktestTrades(record, feed.originMs, load, traded);
-  feed.trades = charts.trades;
+  const feed = new SwarmFeed(record, options, asked, stored);
   const rows = (function* (): Generator<number, void> {
     while (feed.nextMs < Infinity) {
       yield (feed.nextMs - feed.originMs) * 1e6;

@@ -1,7 +1,6 @@
 import type { Update } from "../../runs/dashboard/protocol.ts";
 import type { Moment, RunStatus } from "../../runs/dashboard/state.ts";
 import type { ChartSource, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
 
 /** A run's folder, and where its recording and agents are if they have moved. */
 export interface RunLocation {
@@ -23,12 +22,11 @@ export interface Playback {
   readonly clock: { readonly events: number; readonly nowNs: number };
   readonly feed: {
     readonly checkpoints?: readonly Moment[];
+    /** A backtest has stored these two. */
     readonly trades?: TradeSource | undefined;
-    readonly charts: ChartSource;
+    readonly charts?: ChartSource | undefined;
     update(status: RunStatus, after?: number): Update;
   };
-  /** Of a backtest on bars, once its replay has ended with the stored result. */
-  readonly record?: TrackRecord | undefined;
   /** What has turned out to be missing so far. */
   readonly problems: readonly string[];
   advance(to: Point, signal?: AbortSignal): Promise<void>;

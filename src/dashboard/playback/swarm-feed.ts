@@ -3,18 +3,15 @@ import { instrumentsOf } from "../../backtest/histories/other-history.ts";
 import { Rates } from "../../backtest/instruments/rates.ts";
 import type { BacktestOptions, BacktestRecord } from "../../backtest/run-backtest.ts";
 import { type Position, positionsOf } from "../../backtest/stress/positions.ts";
+import type { ChartIndex } from "../../runs/charts/chart-file.ts";
 import { type Draft, HistoryTables } from "../../runs/dashboard/history-tables.ts";
 import type { Update } from "../../runs/dashboard/protocol.ts";
-import { BACKTEST_BARS_MAX, ROWS_MAX } from "../../runs/dashboard/reduce.ts";
+import { BACKTEST_BARS_MAX } from "../../runs/dashboard/reduce.ts";
 import type { AgentView, PointRow, RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
-import type { TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 import { percentText } from "../../runs/performance/figure-text.ts";
 import type { MemberTrack } from "../../runs/performance/track-record.ts";
 import { decisionListener } from "../../runs/dashboard/decision-rows.ts";
-import type { BacktestCharts } from "../trades/backtest-charts.ts";
 import type { SwarmQuestions } from "./swarm-questions.ts";
-
-const VENUE = "backtest";
 
 interface ShownMarket {
   readonly symbol: string;
@@ -35,8 +32,6 @@ interface ShownMember {
  * A moment is a whole row, dated by its opening. The equity and a member's profit are those of the last day that has closed.
  */
 export class SwarmFeed {
-  trades: TradeSource | undefined;
-  readonly charts: BacktestCharts;
   readonly clock = { events: 0, nowNs: 0 };
   readonly originMs: number;
   readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
@@ -52,50 +47,33 @@ export class SwarmFeed {
   #fillsShown = 0;
   #day = 0;
 
-  constructor(record: BacktestRecord, options: BacktestOptions, questions: SwarmQuestions, charts: BacktestCharts) {
-    this.charts = charts;
+  /** @param stored what the backtest has stored of itself */
+  constructor(
+    record: BacktestRecord,
+    options: BacktestOptions,
+    questions: SwarmQuestions,
+    { run, originMs, lanes }: ChartIndex,
+  ) {
     const instruments = instrumentsOf(options);
-    const traded = instruments.filter(({ bars }) => bars.role === undefined);
     const rates = new Rates(record.currency, instruments, options.fixedRates);
     this.#record = record;
     this.#questions = questions;
-    this.originMs = Math.min(...traded.map(({ bars }) => bars.firstMs));
-    this.#markets = traded.map(({ bars, tick, lot }) => ({
-      symbol: bars.symbol,
-      tick: Number(tick),
-      lot: Number(lot),
-      cursor: new BarCursor(bars, -Infinity),
-      closeTicks: null,
-    }));
+    this.#run = run;
+    this.originMs = originMs;
+    this.#markets = run.markets.flatMap(({ tick, lot }, at) => {
+      const symbol = lanes.find(({ market }) => market === at)?.instrument;
+      const bars = instruments.find((each) => each.bars.symbol === symbol && each.bars.role === undefined)?.bars;
+      const grid = { tick: Number(tick), lot: Number(lot) };
+      return bars === undefined
+        ? []
+        : { symbol: bars.symbol, ...grid, cursor: new BarCursor(bars, -Infinity), closeTicks: null };
+    });
     this.#members = (record.members ?? []).map((track) => {
       const agents = new Set(track.agents);
       const fills = record.fills.filter(({ agent }) => agents.has(agent));
       return { track, positions: positionsOf({ fills, instruments, rates }, "held"), fills: 0 };
     });
     this.#memberOfAgent = new Map(this.#members.flatMap((member) => member.track.agents.map((name) => [name, member])));
-
-    const spanMs = Math.max(...traded.map(({ bars }) => bars.lastMs)) - this.originMs;
-    const stepMs = Math.max(1_000, options.bars.intervalMs);
-    const barsMax = Math.min(ROWS_MAX.points, Math.floor(BACKTEST_BARS_MAX / traded.length));
-    this.#run = {
-      name: record.name,
-      mode: "BACKTEST",
-      isOnBars: true,
-      seed: options.seed ?? 1,
-      agents: this.#members.length,
-      startNs: this.originMs * 1e6,
-      durationNs: spanMs * 1e6,
-      barNs: Math.ceil((spanMs + stepMs) / barsMax / stepMs) * stepMs * 1e6,
-      markets: traded.map(({ bars, currency, tick, lot }) => ({
-        venue: VENUE,
-        symbol: bars.symbol,
-        quote: currency,
-        tick,
-        lot,
-      })),
-      parameters: {},
-    };
-    for (const { track } of this.#members) charts.list(track.name, this.#run, options.bars.intervalMs, track.agents);
   }
 
   /** When the next rows open; Infinity at the end. */
@@ -173,7 +151,6 @@ export class SwarmFeed {
       fills,
       denied: null,
       state: "trading",
-      charts: this.charts.of(track.name),
     };
   }
 }

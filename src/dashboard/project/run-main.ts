@@ -1,7 +1,7 @@
 import { errorText } from "../../core/errors.ts";
 import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
-import { RecordedSource } from "../recorded-source.ts";
+import { openRun } from "../open-run.ts";
 import type { ArchiveOptions } from "../run-archive.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
 
@@ -17,8 +17,7 @@ const answer = (message: RunAnswer): void => void process.send?.(message);
 
 process.on("disconnect", () => process.exit());
 try {
-  const source = new RecordedSource(options, new AbortController().signal);
-  await source.opened;
+  const { source } = await openRun(options, new AbortController().signal);
   answer({ url: (await DashboardServer.open(source, { host, port: 0 }, options.runs)).url });
 } catch (error) {
   answer({ error: errorText(error) });

@@ -1,13 +1,9 @@
 import { existsSync, globSync } from "node:fs";
 import { basename, join } from "node:path";
-import { tradeChart, tradeViews } from "../../runs/dashboard/trades/trade-chart.ts";
-import type {
-  ChartRow,
-  TradeChart,
-  TradeList,
-  TradeSource,
-  TradeView,
-} from "../../runs/dashboard/trades/trade-views.ts";
+import { tradeChart } from "../../runs/dashboard/trades/trade-chart.ts";
+import type { ChartRow, TradeChart, Trades, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
+import { tradesInMemory } from "../../runs/dashboard/trades/trade-list.ts";
+import { pairsJoined } from "../../runs/performance/hedged-trades.ts";
 import { RoundTrips } from "../../runs/performance/round-trips.ts";
 import { attributeFills, type SessionFill } from "../../runs/performance/sources/session-fills.ts";
 import type { RoundTrip } from "../../runs/performance/track-record.ts";
@@ -29,7 +25,7 @@ export class SessionTrades implements TradeSource {
     this.#folder = folder;
   }
 
-  async list(desk: string | null): Promise<TradeList> {
+  async trades(desk: string | null): Promise<Trades> {
     const folder = this.#resultsOf(desk);
     const { market = "", timeNs = 1 } = readSummary(folder) ?? {};
     const [{ fills, rates }, equity] = await Promise.all([readFills(folder), sampledEquity(folder, timeNs)]);
@@ -44,13 +40,13 @@ export class SessionTrades implements TradeSource {
     const payments = await readFunding(folder, 0, ({ paid }) => Number(paid));
     return {
       originMs: originUnixMsOf(market) || null,
-      trades: tradeViews(fundedTrades([...closed, ...open], payments)),
+      ...tradesInMemory(pairsJoined(fundedTrades([...closed, ...open], payments))),
       curve: equity.map((row) => [row.timeNs / 1e6, Number(row.profit)]),
       problems: [],
     };
   }
 
-  async chart(trade: TradeView, desk: string | null): Promise<TradeChart> {
+  async chart(trade: RoundTrip, desk: string | null): Promise<TradeChart> {
     const folder = this.#resultsOf(desk);
     const { fills } = await readFills(folder);
     const chart = await tradeChart(

@@ -9,6 +9,7 @@ import { mirror } from "../../store/s3/mirror.ts";
 import { openStore } from "../../store/s3/open-store.ts";
 import { isStoreUrl } from "../../store/s3/store-paths.ts";
 import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
+import { inMemory } from "../../runs/charts/block-spool.ts";
 import { runChecked } from "../../backtest/checked-backtest.ts";
 import { spooledBars } from "../../data/series/spooled-bars.ts";
 import { runAlone } from "../compare/run-alone.ts";
@@ -108,7 +109,8 @@ async function openAgent({
   return async (task) => {
     assert(task.kind === "sweep" || task.kind === "warm-up" || task.kind === "backtest", "a task fits its work");
     if (task.kind === "backtest") {
-      return runChecked({ ...task, file, settings, inputs });
+      const { charts, ...checked } = await runChecked({ ...task, file, settings, inputs });
+      return { ...checked, charts: charts && { ...charts, spool: inMemory(charts.spool) } };
     }
     const result = await (task.kind === "sweep" ? thread.run(task) : thread.askWarmUp(task));
     return "failure" in result ? { failure: withoutFolder(result.failure) } : result;

@@ -28,11 +28,15 @@ export interface TradeDifference {
   readonly b: ComparedTrade | null;
 }
 
-/** In the order of their entries. @param closed how many are closed, if that is known @throws {UserError} */
+/** Each leg by itself, in the order of their entries. @param closed how many are closed, if that is known @throws {UserError} */
 export function tradesIn(folder: string, closed = Infinity): ComparedTrade[] {
-  const trades = readRunJson(folder, "trades.json", z.array(STORED_TRADE));
+  const trades = readRunJson(
+    folder,
+    "trades.json",
+    z.array(STORED_TRADE.extend({ legs: z.array(STORED_TRADE).optional() })),
+  );
   return trades
-    .map((trade, at) => ({ ...trade, isOpen: at >= closed }))
+    .flatMap(({ legs, ...trade }, at) => (legs ?? [trade]).map((leg) => Object.assign(leg, { isOpen: at >= closed })))
     .sort((a, b) => a.entryMs - b.entryMs || Number(a.instrument > b.instrument) - Number(a.instrument < b.instrument));
 }
 

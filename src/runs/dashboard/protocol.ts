@@ -9,8 +9,8 @@
 //   GET  /api/result                  the run's result.json; with `?run=FOLDER`, that of another
 //   GET  /api/summary?desk=NAME       the `RunResult` of a finished run; only a paper run has one for each desk
 //   GET  /report                      likewise its report.html; with `desk=NAME`, that of a paper desk if there is one
-//   GET  /api/trades?desk=NAME        a `TradeList`
-//   GET  /api/trade?desk=NAME&key=K   the `TradeChart` of one of them
+//   GET  /api/trades?desk=NAME        a `TradeList`; the fields of a `TradeQuery` choose another page
+//   GET  /api/trade?desk=NAME&key=K   one of them as a `ShownTrade`; it takes the fields of a `TradeChoice` and its fill too
 //   GET  /api/chart?agent=A&market=M  the `StrategyChart` of an agent that has `charts`; with `&timeNs=T`, as it was then
 //   GET  /api/list                    without a run: a `ListedRun` for each of the project's
 //   GET  /api/curve?run=FOLDER        the returns of one of them, as pairs of Unix milliseconds and a fraction

@@ -34,6 +34,8 @@ export interface RunInfo {
   /** The time of day at time 0. For a backtest on bars it is Unix time, and each bar is an event. */
   readonly startNs: number;
   readonly isOnBars?: boolean;
+  /** Of a backtest. Its replay has no desk either. */
+  readonly isSwarm?: boolean;
   /** Of a paper or live desk that has only a part of its account. The page then leaves the owner's holdings out. */
   readonly capital?: number | undefined;
   readonly durationNs: number;
@@ -60,7 +62,7 @@ export interface RunStatus {
   readonly hasTour?: boolean;
   /** Set for a stored run whose summary says that its prices are made up. */
   readonly hasMadeUpPrices?: boolean;
-  /** Set for a run that cannot be replayed, whose trades and equity come from its files. */
+  /** Set for a backtest without stored charts, which has only its trades and its equity. */
   readonly showsStoredTrades?: boolean;
   /** What is missing or damaged, in sentences. */
   readonly problems: readonly string[];

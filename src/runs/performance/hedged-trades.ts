@@ -19,15 +19,19 @@ const FOLLOWING_EXITS: ReadonlySet<string | undefined> = new Set(["hedge", "unwi
 /** The record with one trade for each hedged pair, from flat to flat. It is the same object if there is no pair. */
 export function withPairsJoined(record: TrackRecord & AtVenues): TrackRecord {
   if (!mayHavePairs(record)) return record;
-  const byAsset = Map.groupBy([...record.trades, ...record.openTrades], (trade) => assetKeyOf(trade));
-  const groups = [...byAsset.values()].flatMap((trades) => overlapping(trades));
-  if (!groups.some((legs) => areOpposite(legs))) return record;
+  const byLeg = [...record.trades, ...record.openTrades];
+  const all = pairsJoined(byLeg);
+  if (all === byLeg) return record;
+  return { ...record, trades: all.filter((trade) => !isOpen(trade)), openTrades: all.filter((trade) => isOpen(trade)) };
+}
+
+/** The same for a list that is in order of exit, with the open trades last. It is the same list if there is no pair. */
+export function pairsJoined(trades: readonly RoundTrip[]): readonly RoundTrip[] {
+  const byAsset = Map.groupBy(trades, (trade) => assetKeyOf(trade));
+  const groups = [...byAsset.values()].flatMap((ofAsset) => overlapping(ofAsset));
+  if (!groups.some((legs) => areOpposite(legs))) return trades;
   const all = groups.flatMap((legs) => (areOpposite(legs) ? joined(legs) : legs));
-  return {
-    ...record,
-    trades: all.filter((trade) => !isOpen(trade)).sort((a, b) => a.exitMs - b.exitMs),
-    openTrades: all.filter((trade) => isOpen(trade)),
-  };
+  return all.sort((a, b) => Number(isOpen(a)) - Number(isOpen(b)) || (isOpen(a) ? 0 : a.exitMs - b.exitMs));
 }
 
 export function mayHavePairs({ fills, venues = [] }: Pick<TrackRecord, "fills"> & AtVenues): boolean {
@@ -74,7 +78,6 @@ function joined(legs: readonly RoundTrip[]): RoundTrip {
     lastFirst[0];
   return {
     ...longs[0],
-    isPair: true,
     instrument: splitMarketName(longs[0].instrument).symbol,
     entryMs: legs[0].entryMs,
     exitMs: lastFirst[0].exitMs,
@@ -86,6 +89,8 @@ function joined(legs: readonly RoundTrip[]): RoundTrip {
     drawdown: undefined,
     tag: legs.find(({ tag }) => tag !== undefined)?.tag,
     exitReason: ending.exitReason,
+    exits: undefined,
+    legs,
   };
 }
 

@@ -42,7 +42,7 @@ export function membersOf(record: TrackRecord): MemberResult[] | undefined {
   if (members === undefined) return undefined;
   const tradesByAgent = Map.groupBy(record.trades, ({ agent }) => agent);
   const allTrades = [...record.trades, ...record.openTrades];
-  const hasPairs = allTrades.some(({ isPair }) => isPair === true);
+  const hasPairs = allTrades.some(({ legs }) => legs !== undefined);
   const fundingPaid = new Map<string, number>();
   for (const { agent, funding } of allTrades) fundingPaid.set(agent, (fundingPaid.get(agent) ?? 0) + funding);
   const otherCosts = new Map(record.overheads);

@@ -1,4 +1,4 @@
-import type { RoundTrip, TrackCharge, TrackFill } from "./track-record.ts";
+import type { ExitLevels, RoundTrip, TrackCharge, TrackFill } from "./track-record.ts";
 import { valueOf } from "./statistics/turnover.ts";
 
 /** Sums of decimal quantities leave dust in floating point. A real remainder is a far larger share of the entries. */
@@ -24,6 +24,8 @@ export interface Position {
   /** The extremes of `gainAt` so far. */
   bestGain: number;
   worstGain: number;
+  /** See `RoundTrip.exits`. */
+  exits: ExitLevels[] | undefined;
   /** Set once it is closed. */
   trip: RoundTrip | undefined;
 }
@@ -166,6 +168,15 @@ export function noteGain(position: Position, gain: number): void {
   else if (gain < position.worstGain) position.worstGain = gain;
 }
 
+/** Adds to a trade's path of stops and take-profits. Of a trail that moves many times a second, the last move stays. */
+export function noteExits(position: Pick<Position, "exits">, levels: ExitLevels): void {
+  const last = position.exits?.at(-1);
+  if (levels.stop === last?.stop && levels.target === last?.target) return;
+  const exits = (position.exits ??= []);
+  if (exits.length > 1 && Math.floor((last?.timeMs ?? NaN) / 1e3) === Math.floor(levels.timeMs / 1e3)) exits.pop();
+  exits.push(levels);
+}
+
 /** @param notional what the fill's part in the trade has risen by */
 function reprice(position: Position, { side, pointValue = 1 }: TrackFill, notional: number): void {
   const isEntry = side === position.first.side;
@@ -221,6 +232,7 @@ function emptyPosition(first: TrackFill): Position {
     enteredMoney: 0,
     bestGain: 0,
     worstGain: 0,
+    exits: undefined,
     trip: undefined,
   };
 }
@@ -258,5 +270,6 @@ function tripOf(
     tag: first.tag,
     exitReason,
     venue: first.venue,
+    exits: position.exits,
   };
 }

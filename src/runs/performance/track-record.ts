@@ -212,9 +212,18 @@ export interface TrackCharge {
 
 export type Costs = Readonly<Record<TrackCharge["kind"] | "spread" | "slippage" | "impact", number>>;
 
-/** A trade of one agent in one instrument, from flat to flat. */
+/** A position's nearest stop and take-profit from this time on. */
+export interface ExitLevels {
+  readonly timeMs: number;
+  readonly stop?: number | undefined;
+  readonly target?: number | undefined;
+}
+
+/** A trade of one agent in one instrument, from flat to flat; or a hedged pair of such trades. */
 export interface RoundTrip {
   readonly agent: string;
+  /** The member of a swarm whose agent that is. `wholeTradesOf` sets it. */
+  readonly member?: string | undefined;
   readonly instrument: string;
   readonly side: "long" | "short";
   readonly entryMs: number;
@@ -246,6 +255,8 @@ export interface RoundTrip {
   /** Of an open trade in a run with several venues or a hedge: what is left of it, and the price that values that. */
   readonly heldQty?: number;
   readonly lastPrice?: number;
-  /** Set where a report has joined the legs of a hedged pair. */
-  readonly isPair?: boolean;
+  /** Each change of its stop and its take-profit, up to the prices that held at the exit. Left out if it had neither. */
+  readonly exits?: readonly ExitLevels[] | undefined;
+  /** Only of a hedged pair: its trades in each market, in order of entry. */
+  readonly legs?: readonly RoundTrip[] | undefined;
 }

@@ -31,7 +31,7 @@ export interface TradeGroups {
 export const GROUP_NAMES = {
   byExitReason: ({ exitReason = "order" }: RoundTrip): string => exitReason,
   byTag: ({ tag = "" }: RoundTrip): string => tag,
-  bySide: ({ side, isPair }: RoundTrip): string => (isPair === true ? "hedged" : side),
+  bySide: ({ side, legs }: RoundTrip): string => (legs === undefined ? side : "hedged"),
 };
 
 export function tradeGroupsOf(record: TrackRecord): TradeGroups {

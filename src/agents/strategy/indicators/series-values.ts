@@ -22,6 +22,14 @@ export interface Column {
   readonly count: number;
 }
 
+/** Keeps all values of a series for a chart. A row has a closing time, and then the lines. */
+export interface SeriesLog {
+  /** Ignores a row that closes no later than its last. */
+  add(rows: ArrayLike<number>, at: number): void;
+  /** Forgets the rows that were computed ahead of this close. */
+  dropAfter(closeMs: number): void;
+}
+
 /** What the series of one strategy share. */
 export class Timeline {
   /** Counts the closes that the strategy is given; 0 before the first bar. A crossing lasts for one step. */
@@ -66,6 +74,7 @@ export class SeriesValues {
   readonly timeline: Timeline;
   /** The rows to keep, if more than the timeline's size. */
   depth = 0;
+  log: SeriesLog | undefined;
   #version = 0;
   #curtain: Curtain | undefined;
   /** Room for the hidden rows. */
@@ -125,6 +134,7 @@ export class SeriesValues {
     this.#mask = ring.length / this.#width - 1;
     this.#count = count;
     this.#version = count;
+    if (this.log !== undefined) for (let row = 0; row < count; row++) this.log.add(ring, row * this.#width);
   }
 
   push(closeMs: number, result: number | Readonly<Record<string, number>>): void {
@@ -134,6 +144,7 @@ export class SeriesValues {
     ring[at] = closeMs;
     if (typeof result === "number") ring[at + 1] = result;
     else for (let line = 0; line < this.lines.length; line++) ring[at + 1 + line] = result[this.lines[line]];
+    this.log?.add(ring, at);
 
     const { step } = this.timeline;
     this.#rowsInStep = this.#step === step ? this.#rowsInStep + 1 : 1;
@@ -159,6 +170,7 @@ export class SeriesValues {
     return () => {
       this.#step = step;
       this.#rowsInStep = rowsInStep;
+      if (this.#count > 0) this.log?.dropAfter(this.#ring[((this.#count - 1) & this.#mask) * this.#width]);
     };
   }
 

@@ -5,7 +5,8 @@ import { nearestOf } from "../../../desk/model/exit-prices.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import { watchFills } from "../../events/desk-fills.ts";
 import { BARS_AFTER, BARS_BEFORE, candleOf } from "./trade-chart.ts";
-import type { Candle, ChartRow, ExitLevels, Owner } from "./trade-views.ts";
+import type { ExitLevels } from "../../performance/track-record.ts";
+import type { Candle, ChartRow, Owner } from "./trade-views.ts";
 
 /** One agent in one market. */
 interface Lane {

@@ -2,8 +2,10 @@ import type { Followed } from "../../../agents/hosted-agent.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import type { AgentCharts } from "../state.ts";
 import { ChartRecorder } from "./chart-recorder.ts";
-import { CHART_BARS, chartUntil, ownerKey } from "./trade-chart.ts";
-import type { Candle, ChartQuery, ChartRow, ExitLevels, StrategyChart } from "./trade-views.ts";
+import type { ExitLevels } from "../../performance/track-record.ts";
+import { ownerKey } from "../../charts/trade-index.ts";
+import { CHART_BARS, chartUntil } from "./trade-chart.ts";
+import type { Candle, ChartQuery, ChartRow, StrategyChart } from "./trade-views.ts";
 
 /** A stop may move at each valuation, so its levels are bounded apart from the candles. */
 const EXITS_MAX = 2 * CHART_BARS;

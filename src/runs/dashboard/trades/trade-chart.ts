@@ -1,6 +1,6 @@
 import type { Bar } from "../../../agents/bar.ts";
-import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
-import type { Candle, ChartRow, ExitLevels, Owner, TradeChart, TradeView } from "./trade-views.ts";
+import type { ExitLevels, RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import type { Candle, ChartRow, Owner, TradeChart } from "./trade-views.ts";
 
 export const BARS_BEFORE = 200;
 export const BARS_AFTER = 50;
@@ -8,22 +8,6 @@ export const BARS_AFTER = 50;
 export const BARS_WITHIN = 2_500;
 /** A strategy's chart on the deck has up to so many. */
 export const CHART_BARS = 300;
-
-export function ownerKey({ agent, instrument, venue = "" }: Owner): string {
-  return `${agent} ${instrument} ${venue}`.trim();
-}
-
-/** @param trips in order of exit, open ones last */
-export function tradeViews(trips: readonly RoundTrip[]): TradeView[] {
-  const counts = new Map<string, number>();
-  const views = trips.map((trip) => {
-    const key = `${ownerKey(trip)} ${trip.entryMs}`;
-    const earlier = counts.get(key) ?? 0;
-    counts.set(key, earlier + 1);
-    return { ...trip, key: earlier === 0 ? key : `${key} ${earlier}` };
-  });
-  return views.reverse();
-}
 
 export function candleOf(
   { openMs, closeMs, open, high, low, close, volume }: Bar,
@@ -44,7 +28,7 @@ export function chartUntil(all: Pick<TradeChart, "candles" | "exits">, untilMs: 
 
 /** Picks what belongs to a trade out of a run's rows and fills. */
 export async function tradeChart(
-  trade: TradeView,
+  trade: RoundTrip,
   rows: Iterable<ChartRow> | AsyncIterable<ChartRow>,
   fills: readonly TrackFill[],
 ): Promise<TradeChart> {

@@ -1,17 +1,50 @@
-import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import type { TradeIndex } from "../../charts/trade-index.ts";
+import type { ExitLevels, RoundTrip, TrackFill } from "../../performance/track-record.ts";
 import type { DecisionRecord } from "../../decisions/decision-record.ts";
 
 // Trades as the page gets them. Times are milliseconds since the run's start; prices and quantities are plain numbers.
 
+/** Which trades a list has. Each word of `search` must be found in a trade's names, or in its dates. */
+export interface TradeQuery {
+  /** `latest` has the open ones first, and is the default. */
+  readonly order?: "latest" | "best" | "worst";
+  readonly search?: string;
+  /** A swarm's member, or an agent that belongs to none. */
+  readonly member?: string;
+  /** The place at which the page begins, from 0. */
+  readonly first?: number;
+}
+
+/** One trade: by its key, or else the one to which a fill belongs. Without `agent` that fill may be anyone's. */
+export interface TradeChoice {
+  readonly key?: string;
+  readonly fill?: Pick<TrackFill, "timeMs" | "instrument" | "venue"> & { readonly agent: string | undefined };
+  /** Of a hedged pair, from 0. */
+  readonly leg?: number;
+}
+
+/** One page of the trades that a query asks for. */
 export interface TradeList {
   /** The Unix time of the run's start; null if it has no date. */
   readonly originMs: number | null;
-  /** Open ones first, then by exit, newest first. */
+  /** On all pages. */
+  readonly count: number;
+  readonly first: number;
+  /** They lack their `exits`, which come with a chart. */
   readonly trades: readonly TradeView[];
+  readonly members: readonly string[];
   /** A paper or live desk's profit over all its starts. */
   readonly curve?: readonly (readonly [timeMs: number, profit: number])[];
   /** What is missing, in sentences. */
   readonly problems: readonly string[];
+}
+
+/** A trade with the chart of one of its legs. */
+export interface ShownTrade extends TradeChart {
+  readonly trade: TradeView;
+  readonly leg: number;
+  /** In the list of the same query; -1 if that leaves it out. */
+  readonly place: number;
 }
 
 /** It keeps its key when it closes. */
@@ -23,12 +56,14 @@ export interface TradeChart {
   /** Empty for an agent that does not trade on bars. */
   readonly candles: readonly Candle[];
   readonly exits: readonly ExitLevels[];
-  readonly fills: readonly TrackFill[];
+  readonly fills: readonly ChartFill[];
   /** Whether the middle of a long trade is left out. */
   readonly isCut: boolean;
   /** The question to an adviser whose answer has opened the trade. */
   readonly question?: DecisionRecord;
 }
+
+export type ChartFill = Pick<TrackFill, "timeMs" | "side" | "price" | "qty" | "exit">;
 
 /** One agent in one market. */
 export type Owner = Pick<TrackFill, "agent" | "instrument" | "venue">;
@@ -40,13 +75,6 @@ export interface Candle extends Readonly<
   readonly lines: Readonly<Record<string, number>>;
   /** Only in a `StrategyChart`: it had closed before the strategy started. */
   readonly isWarmUp?: boolean;
-}
-
-/** The nearest stop and target from this time on. */
-export interface ExitLevels {
-  readonly timeMs: number;
-  readonly stop?: number | undefined;
-  readonly target?: number | undefined;
 }
 
 export type ChartRow = Owner & (Candle | ExitLevels);
@@ -73,7 +101,14 @@ export interface ChartSource {
   chart(query: ChartQuery): StrategyChart | undefined | Promise<StrategyChart | undefined>;
 }
 
+/** All trades of a run: the closed ones in order of exit, then the open ones. */
+export interface Trades extends Pick<TradeList, "originMs" | "members" | "curve" | "problems"> {
+  readonly index: TradeIndex;
+  readonly at: (place: number) => RoundTrip;
+}
+
 export interface TradeSource {
-  list(desk: string | null): TradeList | Promise<TradeList>;
-  chart(trade: TradeView, desk: string | null): TradeChart | Promise<TradeChart>;
+  trades(desk: string | null): Trades | Promise<Trades>;
+  /** @param leg a trade in one market */
+  chart(leg: RoundTrip, desk: string | null): TradeChart | Promise<TradeChart>;
 }

@@ -1,7 +1,8 @@
 import type { DecisionEvent } from "../../../agents/decision-event.ts";
 import { applyStep, type DecisionRecord, Prompts } from "../../decisions/decision-record.ts";
 import { unixMsOf } from "../../decisions/question-parts.ts";
-import type { TradeChart, TradeView } from "./trade-views.ts";
+import type { RoundTrip } from "../../performance/track-record.ts";
+import type { TradeChart } from "./trade-views.ts";
 
 const KEPT_MAX = 20_000;
 /** How far apart a venue and a desk's strategy may date one fill. */
@@ -36,7 +37,7 @@ export class TradedQuestions {
   };
 
   /** Adds the question that has the trade's first fill, if there is one. */
-  addedTo(chart: TradeChart, trade: TradeView, bars?: BarClock): TradeChart {
+  addedTo(chart: TradeChart, trade: RoundTrip, bars?: BarClock): TradeChart {
     const side = trade.side === "long" ? "buy" : "sell";
     const entry = chart.fills.find((fill) => fill.side === side && fill.exit === undefined);
     if (entry === undefined) return chart;

@@ -4,12 +4,14 @@ import { SIDE_NAMES } from "../../../model/side.ts";
 import { exitReasonOf, plainFeeOf } from "../../../trading/agents/fill-details.ts";
 import type { World } from "../../../world/world.ts";
 import { valueFunding, watchFills } from "../../events/desk-fills.ts";
+import { pairsJoined } from "../../performance/hedged-trades.ts";
 import { RoundTrips } from "../../performance/round-trips.ts";
 import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
 import { venueMarkets } from "../world-view.ts";
 import { ChartRecorder } from "./chart-recorder.ts";
-import { tradeChart, tradeViews } from "./trade-chart.ts";
-import type { ChartRow, TradeChart, TradeList, TradeSource, TradeView } from "./trade-views.ts";
+import { tradeChart } from "./trade-chart.ts";
+import { tradesInMemory } from "./trade-list.ts";
+import type { ChartRow, TradeChart, Trades, TradeSource } from "./trade-views.ts";
 import { TradedQuestions } from "./traded-questions.ts";
 import { fundedTrades, type FundingPaid } from "../../performance/trade-funding.ts";
 
@@ -63,7 +65,7 @@ export class WorldTrades implements TradeSource {
     this.#add(fill, { agent, timeMs: this.#world.kernel.nowNs / 1e6, fee: fill.feeUnits / 10 ** decimals });
   }
 
-  list(): TradeList {
+  trades(): Trades {
     const { kernel, markets } = this.#world;
     const views = venueMarkets(this.#world);
     const open = this.#trips.openAt(kernel.nowNs / 1e6, (entry) => {
@@ -73,10 +75,11 @@ export class WorldTrades implements TradeSource {
     const problems = this.#isCut
       ? ["The earliest trades are left out, or lack fills and candles. The run’s CSV files have all."]
       : [];
-    return { originMs: null, trades: tradeViews(fundedTrades([...this.#closed, ...open], this.#payments)), problems };
+    const whole = pairsJoined(fundedTrades([...this.#closed, ...open], this.#payments));
+    return { ...tradesInMemory(whole), originMs: null, problems };
   }
 
-  async chart(trade: TradeView): Promise<TradeChart> {
+  async chart(trade: RoundTrip): Promise<TradeChart> {
     return this.#questions.addedTo(await tradeChart(trade, this.#rows, this.#fills), trade);
   }
 

@@ -1,4 +1,4 @@
-import { appendFileSync, renameSync, writeFileSync } from "node:fs";
+import { appendFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { daysOf } from "../../performance/performance.ts";
 import { type PlotColumns, plotColumnsOf } from "../../performance/plot-columns.ts";
@@ -12,6 +12,8 @@ import type {
   TrackRecord,
   WeightSeries,
 } from "../../performance/track-record.ts";
+import type { WrittenTrades } from "../../charts/write-charts.ts";
+import { membersByAgent, wholeTradesOf, withMembers } from "../../performance/whole-trades.ts";
 import { type CsvFile, RepeatedCells, writeCsv } from "./csv-file.ts";
 import { resultsPage } from "./results-page.ts";
 import { type DatedTrade, RecordDays } from "../../performance/record-days.ts";
@@ -41,18 +43,18 @@ type RareCells = { readonly [Name in keyof typeof RARE_COLUMNS]?: number | undef
 
 /** Writes report.html and the CSV files into an existing folder. `resultsText` prints what it returns. */
 export function writeResults(folder: string, record: TrackRecord): Results {
-  const results = writeAllTables(folder, record);
+  const { results } = writeAllTables(folder, record);
   writeReport(folder, results);
   return results;
 }
 
 /** As `writeResults`, without the report. */
-export function writeAllTables(folder: string, record: TrackRecord): Results {
+export function writeAllTables(folder: string, record: TrackRecord): { results: Results; trades: WrittenTrades } {
   const results = resultsOf(record);
-  writeResultTables(folder, record);
+  const trades = writeResultTables(folder, record);
   if (record.weights !== undefined)
     writePortfolioTables(folder, results.portfolio, record.weights, new RecordDays(record));
-  return results;
+  return { results, trades };
 }
 
 /** Replaces an earlier report in one step. */
@@ -64,33 +66,45 @@ export function writeReport(folder: string, results: Results): void {
 }
 
 /**
- * Writes trades.csv (closed trades only), trades.json, fills.csv, equity.csv and, if there are any, plots.csv and members.csv.
+ * Writes trades.csv (closed trades only, with a row for each leg), trades.json, fills.csv, equity.csv and, if there are any, plots.csv and members.csv.
  * New columns go last, because programs may read the others by their position.
  */
-export function writeResultTables(folder: string, record: TrackRecord): void {
+export function writeResultTables(folder: string, record: TrackRecord): WrittenTrades {
   const days = new RecordDays(record);
   const hasVenues = record.fills.at(0)?.venue !== undefined;
-  const trades = record.trades.map((trade) => days.dated(trade));
-  const openTrades = record.openTrades.map((trade) => days.dated(trade));
-  writeTradesJson(join(folder, "trades.json"), trades.concat(openTrades));
-  writeTrades(join(folder, "trades.csv"), trades, hasVenues);
+  const whole = wholeTradesOf(record).map((trade) => days.dated(trade));
+  const hasPairs = whole.some(({ legs }) => legs !== undefined);
+  const byLeg = hasPairs
+    ? withMembers(record.trades, membersByAgent(record.members)).map((leg) => days.dated(leg))
+    : whole.slice(0, record.trades.length);
+  const written = writeTradesJson(join(folder, "trades.json"), whole);
+  writeTrades(join(folder, "trades.csv"), byLeg, { hasVenues, hasMembers: record.members !== undefined });
   writeFills(join(folder, "fills.csv"), record.fills, hasVenues, days);
   writeEquityTable(folder, record, days);
   const plots = record.plotColumns ?? plotColumnsOf(record.plots ?? []);
   if (plots.blocks.length > 0) writePlots(join(folder, "plots.csv"), plots, days);
   if (record.members !== undefined) writeMembers(join(folder, "members.csv"), record.members, record.daily, days);
+  return written;
 }
 
-function writeTradesJson(path: string, trades: readonly DatedTrade[]): void {
+function writeTradesJson(path: string, trades: readonly DatedTrade[]): WrittenTrades {
+  const offsets = new Float64Array(trades.length + 1).fill("[\n".length);
   writeFileSync(path, "[");
   for (let first = 0; first < trades.length; first += TRADES_PER_WRITE) {
     const lines = trades.slice(first, first + TRADES_PER_WRITE).map((trade) => `\n${JSON.stringify(trade)}`);
+    for (const [at, line] of lines.entries())
+      offsets[first + at + 1] = offsets[first + at] + Buffer.byteLength(line) + 1;
     appendFileSync(path, (first === 0 ? "" : ",") + lines.join(","));
   }
   appendFileSync(path, "\n]\n");
+  return { trades, offsets, bytes: statSync(path).size };
 }
 
-function writeTrades(path: string, trades: readonly DatedTrade[], hasVenues: boolean): void {
+function writeTrades(
+  path: string,
+  trades: readonly DatedTrade[],
+  { hasVenues, hasMembers }: Readonly<Record<"hasVenues" | "hasMembers", boolean>>,
+): void {
   const rare = rareColumnsOf(trades);
   const head = [
     ..."entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason".split(
@@ -99,6 +113,7 @@ function writeTrades(path: string, trades: readonly DatedTrade[], hasVenues: boo
     ...(hasVenues ? ["venue"] : []),
     ...rare,
     ..."return,runUp,drawdown,entryDay,exitDay".split(","),
+    ...(hasMembers ? ["member"] : []),
   ];
   writeCsv(path, head, (file) => {
     for (const trade of trades) {
@@ -109,7 +124,9 @@ function writeTrades(path: string, trades: readonly DatedTrade[], hasVenues: boo
       if (trade.venue !== undefined) file.text(trade.venue);
       for (const name of rare) file.number((trade as RareCells)[name] ?? RARE_COLUMNS[name]);
       for (const share of [trade.return, trade.runUp, trade.drawdown]) file.number(rounded(share ?? NaN, 12));
-      file.text(trade.entryDay).text(trade.exitDay).endRow();
+      file.text(trade.entryDay).text(trade.exitDay);
+      if (hasMembers) file.text(trade.member ?? "");
+      file.endRow();
     }
   });
 }
