@@ -1,4 +1,4 @@
-import { clockText, durationText, labelText, marketText, numberText, priceText, quantityText } from "../format.ts";
+import { clockText, durationText, labelText, marketText, moneyText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { SeriesChart } from "../parts/series-chart.tsx";
 import { Table } from "../parts/table.tsx";
@@ -6,6 +6,7 @@ import { Empty, Panel } from "../parts/panel.tsx";
 import { Profit } from "../parts/figures.tsx";
 import { type DecisionEntry, intentText, ordersOf } from "./entries.ts";
 import { type ReactNode, useMemo } from "react";
+import { expectationText, outcomeText } from "../../src/runs/decisions/outcome-text.ts";
 import { isRefusal, orderStepText } from "../../src/runs/decisions/question-parts.ts";
 
 export function VerdictPanel({ entry }: { entry: DecisionEntry }): ReactNode {
@@ -162,11 +163,12 @@ export function OutcomePanel({ entry }: { entry: DecisionEntry }): ReactNode {
                 <span className="large">
                   <Profit value={record.outcome.profit} />
                 </span>
-                <small>The agent’s P&L over the next {durationText(record.outcome.atNs - record.atNs)}</small>
-                {record.outcome.expectations.map(({ symbol, direction, moveBps, isRight }, index) => (
-                  <p key={index}>
-                    {isRight ? "Right" : "Wrong"}: expected {symbol} {direction}, and it moved {numberText(moveBps)} bp.
-                  </p>
+                <small>
+                  After fees, {outcomeText(moneyText(record.outcome.profit))},{" "}
+                  {durationText(record.outcome.atNs - record.atNs)} later
+                </small>
+                {record.outcome.expectations.map((expectation, index) => (
+                  <p key={index}>It expected {expectationText(expectation)}.</p>
                 ))}
               </>
             )}

@@ -1,6 +1,7 @@
 import type { Facts, ToolCalled } from "../../agents/decision-event.ts";
 import { printable } from "../../core/printable.ts";
 import type { DecisionRecord } from "../../runs/decisions/decision-record.ts";
+import { expectationText, outcomeText } from "../../runs/decisions/outcome-text.ts";
 import { modelText } from "../../runs/report/decision-rows.ts";
 import { timeText } from "../../runs/report/summary-section.ts";
 import { styled } from "../shell/terminal.ts";
@@ -99,11 +100,8 @@ function outcomeRows({ expectations, outcome }: DecisionRecord): readonly Row[] 
   if (outcome === null)
     return expectations.map(({ symbol, direction }) => ["expected", `${symbol} ${direction}: not scored yet`]);
   return [
-    ...outcome.expectations.map(({ symbol, direction, moveBps, isRight }): Row => [
-      "expected",
-      `${symbol} ${direction}: ${isRight ? "right" : "wrong"}, it moved ${moveBps} bps`,
-    ]),
-    ["outcome", `its entries made ${outcome.profit} until the horizon`],
+    ...outcome.expectations.map((expectation): Row => ["expected", expectationText(expectation)]),
+    ["outcome", outcomeText(outcome.profit)],
   ];
 }
 
