@@ -9,6 +9,7 @@ import { SCOPE_KINDS } from "../desk/model/scope-kind.ts";
 import { STRATEGY_STATES } from "../desk/model/strategy-state.ts";
 import type { Command } from "../runs/dashboard/protocol.ts";
 import type { CommandStatus } from "../runs/dashboard/state.ts";
+import { commandText } from "./command-text.ts";
 import type { Action, DashboardSource } from "./source.ts";
 
 const COMMANDS_FILE = "commands.jsonl";
@@ -37,7 +38,13 @@ const schema: z.ZodType<Command> = z.lazy(() =>
     z.strictObject({ kind: z.literal("play"), key }),
     z.strictObject({ kind: z.literal("pace"), key, pace: z.number().min(0.1).max(1_000).nullable() }),
     z.strictObject({ kind: z.literal("fault"), key, fault: text }),
-    z.strictObject({ kind: z.literal("fork"), key, event: z.int().min(0), set: text }),
+    z.strictObject({
+      kind: z.literal("fork"),
+      key,
+      event: z.int().min(0),
+      set: text,
+      keepsLater: z.boolean().optional(),
+    }),
   ]),
 );
 const NEEDS = {
@@ -88,7 +95,11 @@ export class Commands {
       throw new UserError(`key: ${command.key} was already used for a different command`);
     }
     const action = this.#prepare(command);
-    const entry: Entry = { command, status: { key: command.key, kind: command.kind, state: "requested", detail: "" } };
+    const asked = commandText(command);
+    const entry: Entry = {
+      command,
+      status: { key: command.key, kind: command.kind, asked, state: "requested", detail: "" },
+    };
     this.#entries.set(command.key, entry);
     const [oldest] = this.#entries.keys();
     if (this.#entries.size > KEYS_MAX) this.#entries.delete(oldest);
@@ -125,7 +136,7 @@ export class Commands {
 
   async #perform(entry: Entry, action: Action): Promise<void> {
     try {
-      const detail = await action.perform();
+      const detail = await action.perform((progress) => void (entry.status = { ...entry.status, progress }));
       if (action.isDone === undefined) this.#record(entry, "acknowledged", detail ?? "");
       else this.#pending.set(entry, action.isDone);
     } catch (error) {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { systemClock } from "../kernel/system-clock.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
+import { interventionChanges } from "../runs/dashboard/intervention-changes.ts";
 import type { DashboardState } from "../runs/dashboard/state.ts";
 import type { Recorded } from "../runs/record-run.ts";
 import { recordRun } from "../runs/record-run.ts";
@@ -174,6 +175,44 @@ test("kills, limits and faults are journaled, and seeking shows exactly what was
   const log = readFileSync(join(directory.path, "commands.jsonl"), "utf8");
   expect(log.match(/\w+(?=","detail.*"key":"halt")/g)).toEqual(["requested", "acknowledged"]);
   expect(log).toContain("a drill");
+});
+
+test("a fork starts at its event, and repeats later commands only if it is told to", async () => {
+  const { client, recorded } = await start();
+  const early = (await client.until(isAtRest)).now;
+  const fork = async (event: number, keepsLater: boolean): Promise<DashboardState> => {
+    const { status } = await client.perform({ kind: "fork", event, set: "value.meanInterval=1s", keepsLater });
+    const { detail, asked } = status.commands.at(-1)!;
+    expect(asked).toBe(`value.meanInterval=1s after event ${event}`);
+    expect(JSON.parse(readFileSync(join(detail, "manifest.json"), "utf8"))).toMatchObject({
+      forkedFrom: { events: event },
+    });
+    expect(await client.get(`/api/settings?run=${detail}`)).toMatchObject([{ name: "version", a: "0.0.0" }]);
+    const { timeNs } = (await client.get(`/api/end?run=${detail}&timeNs=45e9`)).now;
+    expect(Math.round(timeNs / 1e9)).toBe(45);
+    return client.get(`/api/end?run=${detail}`);
+  };
+  const textsOf = ({ now }: DashboardState): string[] => now.interventions!.latest.map(({ text }) => text);
+  await client.perform({ kind: "fault", fault: "crash momentum for 1s" });
+  const present = (await play(client)).now;
+  const CHANGE = 'value.meanInterval = "1s"';
+  const FAULT = "crash momentum-1, momentum-2, momentum-3 for 1s";
+  const kept = await client.perform(LIMIT);
+  const LIMITED = "alpha: set grossExposureMax of portfolio to 90000000.50";
+  expect(textsOf(kept)).toEqual([FAULT, LIMITED]);
+
+  const plain = await fork(present.event, false);
+  expect(textsOf(plain)).toEqual([FAULT, CHANGE]);
+  expect(plain.now.desks[0].limits.map(({ max }) => max)).not.toContain(LIMIT.value);
+  expect([plain.run.name, plain.now.interventions?.parameters]).toEqual(["small-fork", { "value.meanInterval": "1s" }]);
+  const { only } = interventionChanges({ own: kept.now.interventions, other: plain.now.interventions });
+  expect(only.map(({ side, text }) => [side, text])).toEqual([
+    ["other", CHANGE],
+    ["own", LIMITED],
+  ]);
+  expect(textsOf(await fork(early.event, true))).toEqual([CHANGE, FAULT, LIMITED]);
+  await play(client);
+  await recorded;
 });
 
 test("a torn or corrupt run opens as far as it goes, and says what is missing", async () => {

@@ -235,7 +235,9 @@ export class DashboardServer {
       case "/api/runs":
         return sendJson(response, JSON.stringify(this.#archive.others));
       case "/api/end":
-        return sendJson(response, await this.#archive.endOf(run ?? "none", this.#status));
+        return sendJson(response, await this.#archive.endOf(run ?? "none", this.#status, timeNs));
+      case "/api/settings":
+        return sendJson(response, JSON.stringify(this.#archive.differencesTo(run ?? "none")));
       case "/api/result":
         return sendRunFile("result.json");
       case "/api/summary": {

@@ -11,6 +11,7 @@ import type { RunInfo, RunStatus } from "../runs/dashboard/state.ts";
 import { departureText } from "../runs/departure-text.ts";
 import { isSession } from "../runs/kinds/run-files.ts";
 import { kindOf } from "../runs/kinds/run-kinds.ts";
+import { runNameOf } from "../runs/manifest.ts";
 import { reopenRun } from "../runs/reopen-run.ts";
 import { replayRun } from "../runs/replay-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
@@ -149,7 +150,7 @@ export class RecordedSource implements DashboardSource {
     }
     const onWorld = (world: World): void => {
       this.#clock = world.kernel;
-      this.#feed = new DashboardFeed(world, { isThorough: true });
+      this.#feed = new DashboardFeed(world, { isThorough: true, name: runNameOf(outline.manifest) });
       this.#can.push("seek");
       if (damage === undefined) this.#can.push("fork");
       onOpened();

@@ -41,8 +41,12 @@ export class SimulationSource implements DashboardSource {
     const steered = new SteeredDriver(driver, run.pace ?? Infinity, run.headStartNs);
     this.#driver = steered;
     this.#folder = run.folder;
-    this.archive = new RunArchive(run, () => {
-      if (steered.phase !== "ended") this.#journal.flush();
+    this.archive = new RunArchive(run, (purpose) => {
+      if (steered.phase !== "ended") {
+        // A fork goes no further than the journal's last entry, so the present gets one.
+        if (purpose === "fork") this.#noteSteering(steered);
+        this.#journal.flush();
+      }
       return { event: this.events, timeNs: this.#world.kernel.nowNs };
     });
     return steered;
@@ -98,7 +102,7 @@ export class SimulationSource implements DashboardSource {
     const steer = (change: Parameters<SteeredDriver["steer"]>[0]): Action => ({
       perform: () => {
         steered.steer(change);
-        this.#journal.steer(kernel.nowNs, { steer: { isPaused: steered.phase === "paused", pace: this.status.pace } });
+        this.#noteSteering(steered);
       },
     });
     switch (command.kind) {
@@ -121,5 +125,9 @@ export class SimulationSource implements DashboardSource {
         };
       }
     }
+  }
+
+  #noteSteering({ phase }: SteeredDriver): void {
+    this.#journal.steer(this.#world.kernel.nowNs, { steer: { isPaused: phase === "paused", pace: this.status.pace } });
   }
 }

@@ -47,8 +47,11 @@ export interface ProjectRuns {
 }
 
 export interface Action {
-  /** @returns a detail for the acknowledgement, if any */
-  perform(): void | Promise<string>;
+  /**
+   * @param onProgress for a long action: gets the share that is done
+   * @returns a detail for the acknowledgement, if any
+   */
+  perform(onProgress?: (share: number) => void): void | Promise<string>;
   /** Whether the run shows the effect. Without it, the command is acknowledged once it is performed. */
   readonly isDone?: () => boolean;
 }

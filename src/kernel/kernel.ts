@@ -12,6 +12,7 @@ import { Context } from "./context.ts";
 import type { ContextHost } from "./context.ts";
 import { DeliverySource } from "./delivery-source.ts";
 import { EventQueue } from "./event-queue.ts";
+import type { ExternalInput } from "./external-input.ts";
 import type { JournalPort } from "./journal-port.ts";
 import type { KernelOptions } from "./kernel-options.ts";
 import { CHECKPOINT_EVENTS, discardingJournal } from "./journal-port.ts";
@@ -42,6 +43,8 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   readonly seed: number;
   readonly pool = new MessagePool();
   readonly journal: JournalPort;
+  /** Sees what enters from outside. */
+  onInput: ((input: ExternalInput) => void) | undefined;
   /** What actors have asked services outside of the run. */
   readonly questions = new Questions();
   /** What can happen to actors themselves. */
@@ -185,12 +188,14 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     this.#queue.add(timeNs, MESSAGE, to, message);
     this.questions.onInput(records);
     this.journal.input(timeNs, to, records);
+    this.onInput?.({ timeNs, to, records });
   }
 
   /** Hands something to the carrier from outside. Everything before `timeNs` has happened, and nothing later. */
   direct(directive: unknown, timeNs: Nanos): void {
     check(this.#carrier?.onDirective !== undefined, "a directive needs a carrier that takes it");
     this.journal.directive(timeNs, directive);
+    this.onInput?.({ timeNs, directive });
     this.#carrier.onDirective(directive, timeNs);
   }
 

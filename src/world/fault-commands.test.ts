@@ -64,7 +64,7 @@ describe("a command", () => {
     const commands = new FaultCommands(scenario);
     const flap = "flap london tokyo down 1ms up 1ms for 1m";
     for (let i = 0; i < 3; i++) commands.read(flap);
-    expect(() => commands.read(flap)).toThrow("the fault cannot be");
+    expect(() => commands.read(flap)).toThrow("the fault is refused");
   });
 });
 

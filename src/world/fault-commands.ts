@@ -5,6 +5,7 @@ import type { Problem } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import type { FaultDirective } from "../network/faults/fault.ts";
 import { cutsOf } from "../network/faults/fault-timeline.ts";
+import { placeText } from "../network/geography/place-text.ts";
 import type { Graph } from "../network/graph.ts";
 import { FAULTS_MAX } from "../network/network-limits.ts";
 import { faultOf } from "./network-fault.ts";
@@ -59,7 +60,7 @@ export class FaultCommands {
     }
     const read = text.startsWith("{")
       ? { fields: new YamlSource(text, "the command").value as Record<string, unknown> }
-      : readFaultWords(text);
+      : readFaultWords(withPlaceNames(text, this.#graph));
     if ("problem" in read) throw refuse([{ path: "", message: read.problem }]);
     return read.fields["kind"] === "heal" ? heal(text, read.fields) : this.#fault(text, read.fields);
   }
@@ -82,6 +83,16 @@ export class FaultCommands {
     if (problems.length > 0) throw refuse(problems);
     return { text, atNs: "at" in fields ? section.at : undefined, begin };
   }
+}
+
+/** Turns places as the map and the alerts write them, such as "New York–London", into their names in the scenario. */
+function withPlaceNames(text: string, { places }: Graph): string {
+  const written = places.filter(({ name }) => placeText(name) !== name).sort((a, b) => b.name.length - a.name.length);
+  return written.reduce(
+    (words, { name }) =>
+      words.replaceAll(new RegExp(`(?<=[\\s,|])${RegExp.escape(placeText(name))}(?=[\\s,|]|$)`, "giu"), name),
+    text.replaceAll(/–| and /g, " "),
+  );
 }
 
 function problemsOf(issue: z.core.$ZodIssue, fields: unknown): Problem[] {
@@ -108,5 +119,5 @@ function heal(text: string, fields: Readonly<Record<string, unknown>>): FaultCom
 }
 
 function refuse(problems: readonly Problem[]): UserError {
-  return new UserError("the fault cannot be", { problems });
+  return new UserError("the fault is refused:", { problems });
 }

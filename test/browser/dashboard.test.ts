@@ -8,7 +8,7 @@ import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
 import { button, holdEnter, panel, press, shownEvent, shows } from "./page.ts";
 
 const DESK = "scenarios/desk/two-strategies.yaml";
-const MINUTE_NS = 60e9;
+const FORK_EVENT = 2_345;
 
 const harness = new Harness();
 let folder: string;
@@ -83,8 +83,17 @@ test("a closed panel leaves its room to the others, stays closed after a reload,
 });
 
 test("a fork changes one parameter and is shown beside the run", async () => {
-  const page = await harness.open(`${url}&time=${MINUTE_NS}`);
-  await press(page, "f");
+  const page = await harness.open(url);
+  // The key comes while the page still seeks, and shows an earlier checkpoint.
+  const { promise: mayAnswer, resolve: answer } = Promise.withResolvers<void>();
+  await page.route("**/api/moment?*", (route) => mayAnswer.then(() => route.continue()));
+  await page.goto(`${url}&event=${FORK_EVENT}`);
+  await shows(page.locator(".event"), /Seeking/);
+  await page.keyboard.press("f");
+  await shows(page.getByRole("dialog"), /Seeking the chosen moment/);
+  answer();
+  await shows(page.getByRole("dialog"), new RegExp(`up to event ${FORK_EVENT.toLocaleString("en")},`));
+  await page.getByRole("dialog").getByLabel("Agents").selectOption("follower");
   await page.getByLabel("Parameter").selectOption("follower.meanInterval");
   await page.getByLabel("New value").fill("soon");
   await button(page, "Run the fork").click();
@@ -93,7 +102,11 @@ test("a fork changes one parameter and is shown beside the run", async () => {
   expect(await violations(page)).toEqual([]);
   await page.getByLabel("New value").fill("2s");
   await page.keyboard.press("Enter");
-  await shows(panel(page, "The fork at 09:33:00"), /follower.meanInterval = 2s.*follower-1/s);
+  await shows(panel(page, "The fork at 09:33:00"), /follower-1/);
+  await shows(
+    panel(page, "What differs"),
+    /follower.meanInterval = "2s"\s+At 09:3\d:\d\d, only in the fork\s+Both have the same/,
+  );
   const [original, fork] = await page.getByRole("row", { name: /follower-1/ }).allInnerTexts();
   expect(fork).not.toBe(original);
   expect(await violations(page)).toEqual([]);
@@ -111,7 +124,7 @@ test("an AI decision shows its inputs, tool calls, verdict, fills and outcome, a
   await shows(panel(page, "What it answered"), /place_market_order/);
   await shows(panel(page, "What the risk stage said"), /Allowed|Cut/);
   await shows(panel(page, "Order and fills"), /(Buy|Sell)\s+\d/);
-  await shows(panel(page, "What came of it"), /[+−]\d+\.\d\d.*expected ACME/s);
+  await shows(panel(page, "What came of it"), /[+−]\d+\.\d\d.*its entries made.*expected ACME/s);
   await shows(panel(page, "Cost of the model"), /stand-in/);
   expect(await violations(page)).toEqual([]);
   const title = await page.locator(".decision-head h2").innerText();

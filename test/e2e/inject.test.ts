@@ -21,7 +21,7 @@ test("faults are typed while a run goes on; the journal has them, and its replay
   await run.waitForLog("under way");
   run.type("cut london tokio for 5s");
   await run.waitForLog(
-    'not done: cut london tokio for 5s\nthe fault cannot be\n  links[0][1]: there is no place tokio; did you mean "tokyo"?',
+    'not done: cut london tokio for 5s\nthe fault is refused:\n  links[0][1]: there is no place tokio; did you mean "tokyo"?',
   );
   run.type("cut london tokyo at 100ms");
   await run.waitForLog("at: expected a time to come, found 100ms, which is over");

@@ -234,7 +234,7 @@ describe("a fork", () => {
       (JSON.parse(readFileSync(place.file(`${run}/manifest.json`), "utf8")) as typeof manifest).scenario,
     );
     expect(manifest.command).toMatch(
-      new RegExp(`^tradeswarm replay ${forked} --until \\d+ --fork --set buyer\\.times=2$`),
+      new RegExp(`^tradeswarm replay ${forked} --until 3m --fork --set buyer\\.times=2$`),
     );
   });
 

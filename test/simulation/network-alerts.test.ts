@@ -42,7 +42,9 @@ test.each([
   ["flap a b at 1s for 6s down 1s up 1s", "linkFlapping a–b 1-6"],
   ["flap a b at 1s for 8s down 1s up 3s; heal at 3s", "linkFlapping a–b 1-3"],
   ["flap a b, b c at 1s for 3s down 1s up 1s", "linkFlapping a–b 1-4; linkFlapping b–c 1-4; cutOff b 1-4"],
-  ["oneWay a to c at 1s for 1s; pause value-1 at 1s for 1s", ""],
+  ["oneWay a to c at 1s for 1s; slowDown value-1 factor 2 at 1s for 1s", ""],
+  ["crash value at 1s for 1s", "crashed value-1, value-2 1-2"],
+  ["pause value-1 at 1s for 5s; crash value-2 at 2s; heal at 3s", "paused value-1 1-6; crashed value-2 2-3"],
 ])("%s raises: %s", async (commands, expected) => {
   const world = ring();
   await flyWith(world, commands.split("; "));

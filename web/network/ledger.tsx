@@ -13,14 +13,29 @@ const AUDITS = {
   different: "Balances differ",
   byzantine: "Byzantine, not audited",
 };
+const OUTAGES = {
+  crashed: "Down until it restarts",
+  paused: "Its messages wait",
+  cutOff: "Reaches no majority",
+};
 
 export function LedgerPanel({ ledger }: { ledger: LedgerView }): ReactNode {
-  const tip = Math.max(0, ...ledger.replicas.map(({ height }) => height));
+  const { leader, together, needed, replicas } = ledger;
+  const tip = Math.max(0, ...replicas.map(({ height }) => height));
   return (
     <Panel title="Ledger" note={labelText(ledger.protocol)}>
       <Chain blocks={ledger.blocks} />
       <FactList
         facts={{
+          ...(needed !== null && { Leader: leader ?? <span className="critical">Nobody</span> }),
+          "Replicas in touch": (
+            <span
+              className={together < (needed ?? 0) ? "critical" : together < replicas.length ? "warning" : undefined}
+            >
+              {together} of {replicas.length}
+              {needed !== null && `, ${needed} needed`}
+            </span>
+          ),
           "Latest time to finality": durationText(ledger.finalityNs),
           "Final batches": `${numberText(ledger.batchesFinal)} of ${numberText(ledger.batches)}`,
           "Conflicting final blocks": <span className={ledger.forks > 0 ? "critical" : undefined}>{ledger.forks}</span>,
@@ -39,11 +54,17 @@ export function LedgerPanel({ ledger }: { ledger: LedgerView }): ReactNode {
           ),
         }}
       />
-      {ledger.replicas.map(({ name, height, audit }) => (
+      {replicas.map(({ name, height, audit, outage }) => (
         <div className="entry" key={name}>
           <div className="row spread">
             <b>{name}</b>
-            {name === ledger.leader ? <span className="tag">Leads</span> : <small>{ROLES[ledger.protocol]}</small>}
+            {outage !== undefined ? (
+              <span className="tag critical">{labelText(outage)}</span>
+            ) : name === leader ? (
+              <span className="tag">Leads</span>
+            ) : (
+              <small>{ledger.protocol === "raft" && leader === null ? "Has no leader" : ROLES[ledger.protocol]}</small>
+            )}
           </div>
           {audit !== "byzantine" && <Meter share={height / Math.max(1, tip)} warnsFrom={Infinity} />}
           <div className="row spread muted">
@@ -54,7 +75,7 @@ export function LedgerPanel({ ledger }: { ledger: LedgerView }): ReactNode {
               )}
             </span>
             <span className={audit === "different" || audit === "forked" ? "critical" : undefined}>
-              {AUDITS[audit]}
+              {outage !== undefined && (audit === "equal" || audit === "behind") ? OUTAGES[outage] : AUDITS[audit]}
             </span>
           </div>
         </div>

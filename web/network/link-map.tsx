@@ -1,3 +1,4 @@
+import { labelText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { layOut, LINE_PX, type MapLayout, placeLabels, type Size } from "./map-layout.ts";
 import { MessageDot } from "./message-dot.tsx";
@@ -98,16 +99,23 @@ function Places({ network, layout, size }: { network: NetworkView; layout: MapLa
   const cutOff = new Set(network.alerts.flatMap(({ alert, places }) => (alert === "cutOff" ? places : [])));
   const residents = Map.groupBy(network.residents, ({ place }) => place);
   const places = Array.from(layout.places, ([name, at]) => {
-    const here = (residents.get(name) ?? []).map((resident) => resident.name);
+    const all = residents.get(name) ?? [];
+    const down = all.flatMap((each) => (each.outage ? `${each.name} ${labelText(each.outage).toLowerCase()}` : []));
+    const here = down.length > 0 ? down : all.map((resident) => resident.name);
     const more = here.length > RESIDENTS_NAMED ? ` +${here.length - RESIDENTS_NAMED}` : "";
     const isCutOff = cutOff.has(name);
     const note = isCutOff ? "Cut off" : here.slice(0, RESIDENTS_NAMED).join(", ") + more;
-    return { name, at, isCutOff, lines: note === "" ? [placeText(name)] : [placeText(name), note] };
+    return {
+      name,
+      at,
+      isTroubled: isCutOff || down.length > 0,
+      lines: note === "" ? [placeText(name)] : [placeText(name), note],
+    };
   });
   const texts = places.map(({ lines }) => lines.join()).join();
   const labels = useMemo(() => placeLabels(places, layout, size), [texts, layout]);
-  return places.map(({ name, at: [x, y], isCutOff, lines }, index) => (
-    <g key={name} className={isCutOff ? "cut-off" : undefined} textAnchor={labels[index].anchor}>
+  return places.map(({ name, at: [x, y], isTroubled, lines }, index) => (
+    <g key={name} className={isTroubled ? "cut-off" : undefined} textAnchor={labels[index].anchor}>
       <circle cx={x} cy={y} r={4} />
       {lines.map((line, row) => (
         <text key={row} x={labels[index].x} y={labels[index].y + (row + 0.8) * LINE_PX}>

@@ -86,6 +86,8 @@ const CHARACTER_PX = 6.4;
 export const LINE_PX = 13;
 const GAP_PX = 8;
 const LINKS_AVOIDED_MAX = 20;
+/** Text over a link can still be read, and text over text cannot. */
+const LINK_WEIGHT = 0.2;
 
 /** Gives each place's lines of text the side on which they cover least of the others and of the links, and stay on the map. */
 export function placeLabels(
@@ -96,7 +98,7 @@ export function placeLabels(
   const taken = labelled.map(({ at: [x, y] }): Box => [x - 5, y - 5, x + 5, y + 5]);
   // Among many links no side is free of them.
   const onLinks = pairs.length > LINKS_AVOIDED_MAX ? [] : pairs.flatMap(({ points }) => points);
-  taken.push(...onLinks.map(([x, y]): Box => [x - 2, y - 2, x + 2, y + 2]));
+  const links = onLinks.map(([x, y]): Box => [x - 2, y - 2, x + 2, y + 2]);
   const map: Box = [0, 0, size.width, size.height];
   return labelled.map(({ at: [x, y], lines }) => {
     const width = CHARACTER_PX * Math.max(...lines.map((line) => line.length));
@@ -116,8 +118,9 @@ export function placeLabels(
       const left = anchorX - { start: 0, middle: width / 2, end: width }[anchor];
       const box: Box = [left, top, left + width, top + height];
       const outside = width * height - overlap(box, map);
-      const covered = taken.reduce((sum, other) => sum + overlap(box, other), 0);
-      return { label: { x: anchorX, y: top, anchor }, box, hidden: Math.round(outside + covered) };
+      const covered = (others: readonly Box[]): number => others.reduce((sum, other) => sum + overlap(box, other), 0);
+      const hidden = outside + covered(taken) + LINK_WEIGHT * covered(links);
+      return { label: { x: anchorX, y: top, anchor }, box, hidden: Math.round(hidden) };
     });
     const best = sides.reduce((a, b) => (b.hidden < a.hidden ? b : a));
     taken.push(best.box);

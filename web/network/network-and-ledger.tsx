@@ -2,14 +2,14 @@ import { UNKNOWN, countText, durationText, labelText, numberText } from "../form
 import { LinkMap, MapLegend } from "./link-map.tsx";
 import { AlertsPanel } from "../deck/alerts.tsx";
 import { placeText } from "../../src/network/geography/place-text.ts";
+import { FaultForm } from "./fault-form.tsx";
 import { LedgerPanel } from "./ledger.tsx";
 import { useFlight } from "../session/flight.ts";
-import { useCommand } from "../session/api.ts";
-import { Receipt } from "../parts/dialog.tsx";
 import { Table } from "../parts/table.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
 import { FactList } from "../parts/figures.tsx";
-import { type ReactNode, useState } from "react";
+import type { LinkView } from "../../src/runs/dashboard/state.ts";
+import type { ReactNode } from "react";
 
 export function NetworkAndLedger(): ReactNode {
   const {
@@ -43,7 +43,7 @@ export function NetworkAndLedger(): ReactNode {
           columns={[
             ["Direction", 3, ({ from, to }) => `${placeText(from)} to ${placeText(to)}`, "text"],
             ["Delay", 1, ({ delayNs }) => durationText(delayNs)],
-            ["Lost, %", 1, ({ packets, lost }) => (packets === 0 ? UNKNOWN : ((lost / packets) * 100).toFixed(1))],
+            ["Lost, %", 1, lossText],
             [
               "State",
               1,
@@ -53,9 +53,7 @@ export function NetworkAndLedger(): ReactNode {
         />
       </Panel>
       <Panel title="Messages" note="Since the start">
-        {status.can.includes("fault") && (
-          <FaultForm example={links.length > 0 ? `cut ${links[0].from} ${links[0].to} for 30s` : "heal"} />
-        )}
+        {status.can.includes("fault") && <FaultForm />}
         <FactList
           facts={{
             Sent: numberText(messages),
@@ -69,30 +67,8 @@ export function NetworkAndLedger(): ReactNode {
   );
 }
 
-function FaultForm({ example }: { example: string }): ReactNode {
-  const [receipt, send] = useCommand(useFlight().status.commands);
-  const [fault, setFault] = useState("");
-  return (
-    <form
-      className="entry"
-      onSubmit={(event) => {
-        event.preventDefault();
-        send({ kind: "fault", fault });
-      }}
-    >
-      <div className="row">
-        <input
-          type="text"
-          size={30}
-          required
-          aria-label="Network fault"
-          placeholder={example}
-          value={fault}
-          onChange={({ target }) => setFault(target.value)}
-        />
-        <button className="button">Inject fault</button>
-      </div>
-      <Receipt status={receipt} />
-    </form>
-  );
+/** The share of its packets that a link has lost so far. A cut link loses all, though routes soon avoid it. */
+function lossText({ state, packets, lost }: LinkView): string {
+  if (state === "cut") return "100.0";
+  return packets === 0 ? UNKNOWN : ((lost / packets) * 100).toFixed(1);
 }

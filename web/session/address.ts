@@ -14,7 +14,6 @@ export type Address = Readonly<
       | "decision"
       | "play"
       | "other"
-      | "change"
       | "closed"
       | "member"
       | "trade"

@@ -12,11 +12,13 @@ import { ChevronLeft, ChevronRight, History, type LucideIcon, Pause, Play, SkipB
 
 const SPEEDS = [0.1, 1, 10, 60, 100, 1_000];
 const PLAYBACK_TICK_MS = 100;
+/** How far a replay's clock may be ahead of the panels, in wall time. */
+const PLAYBACK_LEAD_MS = 1_000;
 
 /** At the present of a running simulation, play and speed steer the run itself. In the past they steer the replay. */
 export function Timeline(): ReactNode {
   const flight = useFlight();
-  const { run, live, now, history, status, address, isSeeking, go } = flight;
+  const { run, live, past, now, history, status, address, isSeeking, go } = flight;
   const [receipt, send] = useCommand(status.commands);
   const [replaySpeed, setReplaySpeed] = useState(10);
   const isPast = (address.time ?? address.event) !== undefined;
@@ -32,8 +34,15 @@ export function Timeline(): ReactNode {
   const event = Number(address.event ?? now.event);
   const speed = steersRun ? status.pace : replaySpeed;
 
+  const stepNs = (elapsedMs: number): number =>
+    elapsedMs * (run.isOnBars === true ? run.barNs / 1e3 : 1e6) * replaySpeed;
+  const leadNs = timeNs - (past?.now.timeNs ?? Infinity);
+  // A replay's clock stands still until the panels have come close to it, as at its first moment.
+  const isWaiting = isSeeking && (!isReplaying || leadNs < 0 || leadNs > stepNs(PLAYBACK_LEAD_MS));
+
   usePlayback(isReplaying, (elapsedMs) => {
-    const nextNs = timeNs + elapsedMs * (run.isOnBars === true ? run.barNs / 1e3 : 1e6) * replaySpeed;
+    if (isWaiting) return;
+    const nextNs = timeNs + stepNs(elapsedMs);
     go(nextNs >= live.now.timeNs ? NOW : { ...atTime(nextNs), play: "1" });
   });
   const toggle = (): void => {
@@ -73,7 +82,7 @@ export function Timeline(): ReactNode {
     <section className={isOpen ? "timeline" : "timeline folded"} aria-label="Timeline">
       <button className={isPast ? "fold warning" : "fold"} aria-expanded={isOpen} onClick={() => setOpened(!isOpen)}>
         <History size={20} />
-        {isSeeking && !address.play ? "Seeking…" : "Timeline"}
+        {isWaiting ? "Seeking…" : "Timeline"}
       </button>
       <div className="controls">
         <div className="row">
@@ -97,7 +106,7 @@ export function Timeline(): ReactNode {
               {steersRun && <option value="max">Max</option>}
             </select>
           )}
-          <small className="event">{isSeeking && !address.play ? "Seeking…" : eventText}</small>
+          <small className="event">{isWaiting ? "Seeking…" : eventText}</small>
         </div>
       </div>
       <Track timeNs={timeNs} />

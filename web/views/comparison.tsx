@@ -9,6 +9,8 @@ import { Profit } from "../parts/figures.tsx";
 import type { DashboardState } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useMemo, useState } from "react";
 import UPlot from "uplot";
+import { type MomentPair, useSameMoment } from "../time/same-moment.ts";
+import { WhatDiffers } from "../time/what-differs.tsx";
 import { ReportPanel } from "./results.tsx";
 
 export function ComparisonView(): ReactNode {
@@ -19,7 +21,7 @@ export function ComparisonView(): ReactNode {
   } = useFlight();
   const [tab, setTab] = useState(0);
   const runs = useFetched<string[]>("api/runs", other);
-  const end = useFetched<DashboardState>(other && `api/end?run=${encodeURIComponent(other)}`, other);
+  const end = useSameMoment(other);
   const hint = `Choose another run above${status.can.includes("fork") ? ", or fork this one" : ""}.`;
   let content = <Notice title="No run chosen" text={runs.error ?? hint} />;
   if (other && tab === 1)
@@ -29,7 +31,7 @@ export function ComparisonView(): ReactNode {
         <ReportPanel title="The other report" run={other} />
       </div>
     );
-  else if (end.value) content = <SideBySide other={end.value} />;
+  else if (end.value) content = <SideBySide {...end.value} />;
   else if (other)
     content = (
       <Notice title={end.error ? "The run could not be loaded" : "Replaying the other run"} text={end.error ?? other} />
@@ -40,7 +42,7 @@ export function ComparisonView(): ReactNode {
         <select
           aria-label="Run to compare with"
           value={other ?? ""}
-          onChange={({ target }) => go({ other: target.value || undefined, change: undefined })}
+          onChange={({ target }) => go({ other: target.value || undefined })}
         >
           <option value="">Compare with…</option>
           {runs.value?.map((run) => (
@@ -64,19 +66,19 @@ function Notice({ title, text }: { title: string; text: string }): ReactNode {
   );
 }
 
-function SideBySide({ other }: { other: DashboardState }): ReactNode {
-  const { live, deskIndex, market, address } = useFlight();
-  const isEquity = hasEquity(live) && hasEquity(other);
+function SideBySide({ own, other }: MomentPair): ReactNode {
+  const { deskIndex, market } = useFlight();
+  const isEquity = hasEquity(own) && hasEquity(other);
   const data = useMemo(() => {
-    const series = [live, other].map((state): UPlot.AlignedData => {
+    const series = [own, other].map((state): UPlot.AlignedData => {
       const [times, values] = isEquity ? equitySeries(state, deskIndex) : priceSeries(state, market);
       // Backtests line up by date, other runs by their start.
-      const shiftNs = live.run.isOnBars && other.run.isOnBars ? state.run.startNs - live.run.startNs : 0;
+      const shiftNs = own.run.isOnBars && other.run.isOnBars ? state.run.startNs - own.run.startNs : 0;
       return [Array.from(times, (timeNs) => timeNs + shiftNs), values];
     });
     return UPlot.join(series);
-  }, [live.history, other, deskIndex, market]);
-  const title = address.change === undefined ? "The other run" : "The fork";
+  }, [own.history, other, deskIndex, market]);
+  const title = other.run.name === `${own.run.name}-fork` ? "The fork" : "The other run";
   return (
     <>
       {other.status.problems.map((problem) => (
@@ -88,8 +90,9 @@ function SideBySide({ other }: { other: DashboardState }): ReactNode {
         <Panel title={isEquity ? "Equity" : "Price"} note={`Solid: this run. Dashed: ${title.toLowerCase()}.`}>
           <SeriesChart label="Both runs over time" data={data} />
         </Panel>
-        <Standing title="This run" note={live.status.folder} state={live} />
-        <Standing title={title} note={address.change ?? other.status.folder} state={other} />
+        <WhatDiffers own={own} other={other} title={title} />
+        <Standing title="This run" note={own.status.folder} state={own} />
+        <Standing title={title} note={other.status.folder} state={other} />
       </div>
     </>
   );

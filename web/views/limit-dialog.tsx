@@ -24,7 +24,7 @@ export function LimitDialog({
         className="stack"
         onSubmit={(event) => {
           event.preventDefault();
-          send({ kind: "limit", desk, scope, name, limit, value });
+          send({ kind: "limit", desk, scope, name, limit, value: withoutGrouping(value) });
         }}
       >
         <p>The change applies to the running desk at once, whichever moment is shown.</p>
@@ -50,4 +50,9 @@ export function LimitDialog({
       </form>
     </Dialog>
   );
+}
+
+/** The page itself writes "100,000". Any other comma may be a decimal one, and is left for the desk to refuse. */
+function withoutGrouping(value: string): string {
+  return /^\s*[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?\s*$/.test(value) ? value.replaceAll(",", "") : value;
 }

@@ -1,4 +1,4 @@
-import { clockText, countText, numberText, percentText, UNKNOWN } from "../format.ts";
+import { clockText, countText, labelText, numberText, percentText, UNKNOWN } from "../format.ts";
 import { withMemberNames } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { SwarmMapPanel } from "../deck/swarm-map.tsx";
@@ -14,7 +14,7 @@ export function SwarmView(): ReactNode {
   } = useFlight();
   const [search, setSearch] = useState("");
   const talks = (swarm?.talks ?? [])
-    .filter(({ from, to, type, text }) => `${from} ${to} ${type} ${text}`.includes(search))
+    .filter(({ from, to, type, text }) => `${from} ${to} ${type} ${text}`.toLowerCase().includes(search.toLowerCase()))
     .sort((a, b) => a.from.localeCompare(b.from) || a.to.localeCompare(b.to));
   return (
     <div className="view swarm">
@@ -85,8 +85,13 @@ export function PeersPanel(): ReactNode {
     ...shares.map(({ agent }) => agent),
     ...talks.map(({ from }) => from),
   ]);
+  const outageOf = (agent: string): string | undefined => {
+    const host = now.agents.find(({ name }) => name === agent)?.desk ?? agent;
+    return now.network?.residents.find(({ name }) => name === host)?.outage;
+  };
   const rows = [...names].sort().map((name) => ({
     name,
+    outage: outageOf(name),
     doubt: distrusted.find(({ peer }) => peer === name),
     share: shares.find(({ agent }) => agent === name),
   }));
@@ -129,7 +134,17 @@ export function PeersPanel(): ReactNode {
         rowPx={42}
         empty={["No peers", "No agent has spoken yet."]}
         columns={[
-          ["Agent", 16, ({ name }) => <b title={name}>{name}</b>, "text"],
+          [
+            "Agent",
+            16,
+            ({ name, outage }) => (
+              <>
+                <b title={name}>{name}</b>
+                {outage !== undefined && <small className="clip critical">{labelText(outage)}</small>}
+              </>
+            ),
+            "text",
+          ],
           [
             "Trust",
             44,

@@ -29,7 +29,7 @@ export function SystemView(): ReactNode {
             ["Feed", 1, ({ name }) => name, "text"],
             ["Messages", 1, ({ messages }) => numberText(messages)],
             ["Gaps", 1, ({ gaps }) => numberText(gaps)],
-            ["Delay, p99", 1, ({ delayP99Ns }) => durationText(delayP99Ns)],
+            ["Delay above the least, p99", 2, ({ delayP99Ns }) => durationText(delayP99Ns)],
           ]}
         />
       </Panel>
@@ -40,7 +40,15 @@ export function SystemView(): ReactNode {
           columns={[
             ["Kind", 1, ({ kind }) => labelText(kind), "text"],
             ["State", 1, ({ state }) => labelText(state), "text"],
-            ["Detail", 3, ({ detail }) => detail, "text"],
+            [
+              "Detail",
+              3,
+              ({ asked, detail }) => {
+                const text = [asked, detail].filter(Boolean).join(" · ");
+                return <span title={text}>{text}</span>;
+              },
+              "text",
+            ],
           ]}
         />
       </Panel>

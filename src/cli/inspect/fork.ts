@@ -1,9 +1,13 @@
+import { formatTimeOfDay } from "../../core/duration.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
+import { namesText } from "../../core/names-text.ts";
+import { changeText, interventionText, isIntervention } from "../../runs/interventions.ts";
+import type { ReplayPoint } from "./replay-point.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { LoadedFiles } from "../../runs/inputs/load-files.ts";
 import type { Manifest } from "../../runs/manifest.ts";
-import { currentCommit, currentVersions } from "../../runs/manifest.ts";
+import { currentCommit, currentVersions, runNameOf } from "../../runs/manifest.ts";
 import type { JournalOutline, Replayed } from "../../runs/replay-run.ts";
 import type { Change } from "../../world/change.ts";
 import { answeredQuestion } from "../../kernel/external-input.ts";
@@ -17,7 +21,10 @@ import type { Terminal } from "../shell/terminal.ts";
 import { mayPayAdvisers } from "../../runs/inputs/scenario-models.ts";
 import { openPaidAnswers } from "../../runs/paid-answers.ts";
 
-/** Replays the old run up to the point, and continues from there with the changes, as a run of its own. */
+/**
+ * Replays the old run up to the point, and continues from there with the changes, as a run of its own.
+ * What the old run got from outside after the point is left out, unless `keepLater` is set.
+ */
 export async function forkRun(parts: {
   /** The old run's folder. */
   readonly run: string;
@@ -25,14 +32,33 @@ export async function forkRun(parts: {
   readonly loaded: LoadedFiles;
   /** The old run at the point. */
   readonly replayed: Replayed;
-  readonly options: { readonly set: readonly string[]; readonly runs: string; readonly json?: boolean | undefined };
+  readonly point: ReplayPoint;
+  readonly options: {
+    readonly set: readonly string[];
+    readonly until?: string | undefined;
+    readonly keepLater?: boolean | undefined;
+    readonly runs: string;
+    readonly json?: boolean | undefined;
+  };
   readonly terminal: Terminal;
   readonly signal: AbortSignal;
 }): Promise<number> {
   const { run, outline, loaded, options, terminal, signal, replayed } = parts;
-  const { events } = replayed.world.kernel;
+  const { events, nowNs, questions } = replayed.world.kernel;
+  const momentNs = parts.point.untilNs ?? nowNs;
+  const keepsLater = options.keepLater === true;
   const changes = readChanges(options.set, replayed.world);
   const earlier = outline.changes.filter((change) => change.events <= events);
+  const laterChanges = outline.changes.slice(earlier.length);
+  const laterInputs = new Set(outline.inputs.filter((input) => isIntervention(input) && input.timeNs > momentNs));
+  const { start } = outline.manifest.scenario;
+  const later = [
+    ...Array.from(
+      laterInputs,
+      (input) => `${formatTimeOfDay(start + input.timeNs)} ${interventionText(replayed.world, input)}`,
+    ),
+    ...laterChanges.map((change) => `${changeText(change)} after ${grouped(String(change.events))} events`),
+  ];
   const set = options.set.map((text) => ` --set ${shellWord(text)}`).join("");
   const manifest: Manifest = {
     format: outline.manifest.format,
@@ -42,7 +68,7 @@ export async function forkRun(parts: {
     startedAt: new Date().toISOString(),
     versions: currentVersions(),
     commit: currentCommit(),
-    command: `tradeswarm replay ${shellWord(run)} --until ${events} --fork${set}`,
+    command: `tradeswarm replay ${shellWord(run)} --until ${shellWord(options.until ?? String(events))} --fork${set}${keepsLater ? " --keep-later" : ""}`,
     forkedFrom: { run, events },
   };
   const hasAdvisers = mayPayAdvisers(manifest.scenario);
@@ -54,28 +80,37 @@ export async function forkRun(parts: {
     terminal,
     signal,
     runs: options.runs,
-    name: forkName(outline.manifest),
+    name: runNameOf(manifest),
     originalAnswers: hasAdvisers ? await openPaidAnswers(run) : undefined,
     stops: replayed.world.failures.stops,
-    changes: [...earlier, ...changes],
-    // What the old run asked later was asked in another course of things: it is asked anew.
-    inputs: outline.inputs.filter((input) => (answeredQuestion(input) ?? 0) <= replayed.world.kernel.questions.count),
+    changes: [...earlier, ...changes, ...(keepsLater ? laterChanges : [])],
+    inputs: outline.inputs
+      // What the old run asked later was asked in another course of things: it is asked anew.
+      .filter((input) => (answeredQuestion(input) ?? 0) <= questions.count)
+      .filter((input) => keepsLater || !laterInputs.has(input)),
   });
   const { summary, wallMs } = flight;
   const unread = changes.filter((change) => isUnread(flight.world, change)).map(({ path }) => path);
   for (const path of unread) terminal.log(`warning: ${path} was never read after the change, which so had no effect`);
   if (options.json === true)
-    terminal.outJson({ ...summary, wallMs, run: flight.run, forkedFrom: manifest.forkedFrom, changes, unread });
+    terminal.outJson({
+      ...summary,
+      wallMs,
+      run: flight.run,
+      forkedFrom: manifest.forkedFrom,
+      changes,
+      unread,
+      [keepsLater ? "repeated" : "leftOut"]: later,
+    });
   else {
-    const what = changes.map(({ path, value }) => `${path} = ${JSON.stringify(value)}`).join(", ") || "nothing changed";
+    const what = changes.map(changeText).join(", ") || "nothing changed";
     const origin = `forked from   ${run} after ${grouped(String(events))} events: ${what}`;
-    terminal.out(`${summaryText(summary, wallMs, flight.results)}\n${origin}\nrun           ${flight.run}`);
+    const laterText = namesText(later, "; ");
+    const after = keepsLater ? `repeated      ${laterText}` : `left out      ${laterText} (--keep-later repeats them)`;
+    const lines = [origin, ...(later.length > 0 ? [after] : []), `run           ${flight.run}`];
+    terminal.out([summaryText(summary, wallMs, flight.results), ...lines].join("\n"));
   }
   return flight.exitCode;
-}
-
-function forkName({ scenario }: Manifest): string {
-  return `${scenario.name}-fork`;
 }
 
 /**

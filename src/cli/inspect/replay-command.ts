@@ -32,6 +32,7 @@ export interface ReplayCommandOptions {
   readonly until?: string | undefined;
   readonly fork?: boolean | undefined;
   readonly set: readonly string[];
+  readonly keepLater?: boolean | undefined;
   readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly runs: string;
@@ -41,6 +42,8 @@ export interface ReplayCommandOptions {
 
 /** `tradeswarm replay <run>`, for a run of any kind. @returns the exit code */
 export async function replayCommand(path: string, options: ReplayCommandOptions): Promise<number> {
+  if (options.keepLater === true && options.fork !== true)
+    throw new UserError("--keep-later needs --fork: a replay repeats everything anyway");
   const run = runMeantBy(path);
   const kind = kindOf(run);
   if (kind === undefined) return replayJournal(path, options);
@@ -107,7 +110,7 @@ async function replayJournal(run: string, options: ReplayCommandOptions): Promis
     bar.clear();
     const isInterrupted = signal.aborted;
     if (fork === true && !isInterrupted)
-      return await forkRun({ run: name, outline, loaded, replayed, options, terminal, signal });
+      return await forkRun({ run: name, outline, loaded, replayed, point, options, terminal, signal });
     const wallMs = performance.now() - startMs;
     const state = until === undefined ? undefined : stateOf(replayed.world);
     if (json === true) terminal.outJson({ ...proofOf(outline, replayed), wallMs, state });

@@ -74,5 +74,5 @@ export class FaultConsole {
 }
 
 function late(message: string): UserError {
-  return new UserError("the fault cannot be", { problems: [{ path: "at", message }] });
+  return new UserError("the fault is refused:", { problems: [{ path: "at", message }] });
 }

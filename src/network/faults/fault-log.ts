@@ -51,9 +51,7 @@ export class FaultLog {
         effects.end(fault, timeNs);
         const entry = this.#active.get(fault);
         this.#active.delete(fault);
-        // Healing does not shorten a pause.
-        const endNs = fault.kind === "pause" ? faultEndNs(fault) : timeNs;
-        if (entry !== undefined) entry.end = { dropped: this.#counts.dropped, timeNs: endNs };
+        if (entry !== undefined) entry.end = { dropped: this.#counts.dropped, timeNs };
       },
     };
   }

@@ -12,7 +12,7 @@ export interface FaultTarget {
 }
 
 /** Sees a flapping link as one fault, from its first cut to the end of its last. */
-export type FaultWatcher = Pick<NetworkAlerts, "begin" | "end" | "endAll" | "settle">;
+export type FaultWatcher = Pick<NetworkAlerts, "begin" | "end" | "heal" | "settle">;
 
 interface Moment {
   readonly timeNs: Nanos;
@@ -105,12 +105,14 @@ export class FaultTimeline {
     this.#target.end(fault, timeNs);
   }
 
-  /** Ends the active faults, including the coming cuts of flapping links. */
+  /** Ends the active faults, including the coming cuts of flapping links. A pause keeps its own end. */
   #heal(timeNs: Nanos): void {
-    const later = this.#moments.slice(this.#place).filter(({ sinceNs }) => sinceNs >= timeNs);
+    const later = this.#moments
+      .slice(this.#place)
+      .filter(({ sinceNs, fault }) => sinceNs >= timeNs || fault?.kind === "pause");
     this.#moments.splice(this.#place, Infinity, ...later);
-    for (const fault of this.#active) this.#end(fault, timeNs);
-    this.#watcher.endAll();
+    for (const fault of this.#active) if (fault.kind !== "pause") this.#end(fault, timeNs);
+    this.#watcher.heal();
   }
 
   #add(moments: readonly Moment[]): void {

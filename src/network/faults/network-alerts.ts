@@ -4,13 +4,14 @@ import type { Nanos } from "../../core/units.ts";
 import { placeText } from "../geography/place-text.ts";
 import { type Graph, partsOf } from "../graph.ts";
 import { cutsLinks, type NetworkFault } from "./fault.ts";
+import { OutageMap } from "./outage-map.ts";
 
 /** Later alerts are raised and counted, but not kept once they have ended. */
 export const ALERTS_KEPT_MAX = 1_000;
 
 /** Something that is wrong with a network for a while. */
 export interface NetworkAlert {
-  readonly alert: "linkCut" | "linkFlapping" | "linkClogged" | "cutOff";
+  readonly alert: "linkCut" | "linkFlapping" | "linkClogged" | "cutOff" | "crashed" | "paused" | "noQuorum";
   readonly severity: "warning" | "critical";
   readonly subject: string;
   readonly detail: string;
@@ -23,9 +24,15 @@ export interface NetworkAlert {
 
 type Condition = Omit<NetworkAlert, "sinceNs" | "endedNs">;
 
+/** The replicas of a ledger, and how many of them must reach each other for a block to become final. */
+export interface Quorum {
+  readonly replicas: readonly string[];
+  readonly needed: number;
+}
+
 /**
- * Raises an alert while a link is cut, and while places or actors are cut off, whether by one fault or by several
- * together. It only watches, so no event of a run depends on it.
+ * Raises an alert while a link is cut, while actors are down, and while places or actors are cut off, whether by one
+ * fault or by several together. It only watches, so no event of a run depends on it.
  */
 export class NetworkAlerts {
   /** The first `ALERTS_KEPT_MAX` of `total`, in the order in which they began. */
@@ -33,16 +40,27 @@ export class NetworkAlerts {
   total = 0;
   /** Called when an alert begins, and again when it ends. */
   readonly listeners = new Listeners<(alert: NetworkAlert) => void>();
+  /** Set for a ledger whose replicas vote. */
+  quorum: Quorum | undefined;
   readonly #graph: Graph;
+  readonly #placeOf: (actor: string) => number;
+  #outages: OutageMap;
   readonly #linksOf: (fault: NetworkFault) => readonly number[];
   /** The faults in force, each with the numbers of its links. A flapping link counts between its cuts too. */
   readonly #faults = new Map<NetworkFault, readonly number[]>();
   readonly #active = new Map<string, NetworkAlert>();
   #hasChanged = false;
 
-  constructor(graph: Graph, linksOf: (fault: NetworkFault) => readonly number[]) {
+  constructor(graph: Graph, linksOf: (fault: NetworkFault) => readonly number[], placeOf: (actor: string) => number) {
     this.#linksOf = linksOf;
     this.#graph = graph;
+    this.#placeOf = placeOf;
+    this.#outages = new OutageMap([], [], placeOf);
+  }
+
+  /** A flapping link counts as up here. */
+  get outages(): OutageMap {
+    return this.#outages;
   }
 
   get active(): NetworkAlert[] {
@@ -59,15 +77,19 @@ export class NetworkAlerts {
     if (this.#faults.delete(fault)) this.#hasChanged = true;
   }
 
-  endAll(): void {
-    for (const fault of this.#faults.keys()) this.end(fault);
+  /** Healing does not shorten a pause. */
+  heal(): void {
+    for (const fault of this.#faults.keys()) if (fault.kind !== "pause") this.end(fault);
   }
 
   /** Call it after all changes of one moment, so that a fault which takes over from another raises nothing new. */
   settle(timeNs: Nanos): void {
     if (!this.#hasChanged) return;
     this.#hasChanged = false;
-    const conditions = new Map(this.#conditions().map((condition) => [keyOf(condition), condition]));
+    const lasting = [...this.#faults].filter(([fault]) => cutsLinks(fault) && fault.kind !== "flap");
+    const alwaysApart = this.#partsApart(lasting);
+    this.#outages = new OutageMap([...this.#faults.keys()], alwaysApart, this.#placeOf);
+    const conditions = new Map(this.#conditions(alwaysApart).map((condition) => [keyOf(condition), condition]));
     for (const [key, alert] of this.#active) {
       if (conditions.has(key)) continue;
       this.#active.delete(key);
@@ -87,41 +109,55 @@ export class NetworkAlerts {
     for (const listener of this.listeners.all) listener(alert);
   }
 
-  #conditions(): Condition[] {
+  #conditions(alwaysApart: readonly (readonly number[])[]): Condition[] {
     const faults = [...this.#faults];
     const cuts = faults.filter(([fault]) => cutsLinks(fault));
-    const lasting = cuts.filter(([fault]) => fault.kind !== "flap");
-    const alwaysApart = this.#placesApart(lasting);
     const known = new Set(alwaysApart.flat());
-    const atTimesApart = lasting.length === cuts.length ? [] : this.#placesApart(cuts);
+    const atTimesApart = cuts.some(([fault]) => fault.kind === "flap") ? this.#partsApart(cuts) : [];
+    const namesOf = (places: readonly number[]): string[] => places.map((place) => this.#graph.places[place].name);
     return [
       ...faults.flatMap(([fault, links]) => conditionsOf(fault, links)),
-      ...alwaysApart.map((places) => cutOff(places, "No route to the rest.")),
+      ...alwaysApart.map((places) => cutOff(namesOf(places), "No route to the rest.")),
       ...atTimesApart
         .filter((places) => !known.has(places[0]))
-        .map((places) => cutOff(places, "No route to the rest while a flapping link is down.")),
+        .map((places) => cutOff(namesOf(places), "No route to the rest while a flapping link is down.")),
+      ...this.#lostQuorum(),
     ];
   }
 
-  /** The names of the places in each part of the network but the largest. */
-  #placesApart(cuts: readonly (readonly [NetworkFault, readonly number[]])[]): string[][] {
+  #lostQuorum(): Condition[] {
+    if (this.quorum === undefined) return [];
+    const { replicas, needed } = this.quorum;
+    if (this.#outages.mostTogether(replicas) >= needed) return [];
+    const detail = `Fewer than ${needed} of its ${replicas.length} replicas reach each other, so nobody leads and nothing becomes final.`;
+    return [{ alert: "noQuorum", severity: "critical", subject: "ledger", detail, places: [] }];
+  }
+
+  /** The numbers of the places in each part of the network but the largest. */
+  #partsApart(cuts: readonly (readonly [NetworkFault, readonly number[]])[]): number[][] {
     if (cuts.length === 0) return [];
     const { places, edges } = this.#graph;
     const down = new Set(cuts.flatMap(([, links]) => links));
     const parts = partsOf({ places, edges: edges.filter((_, number) => !down.has(number)) });
     const largest = parts.reduce((a, b) => (b.length > a.length ? b : a));
-    return parts.filter((part) => part !== largest).map((part) => part.map((place) => places[place].name));
+    return parts.filter((part) => part !== largest);
   }
 }
 
 export function raisesAlert(fault: NetworkFault): boolean {
-  return cutsLinks(fault) || fault.kind === "clog";
+  return cutsLinks(fault) || fault.kind === "clog" || fault.kind === "crash" || fault.kind === "pause";
 }
 
 const LINK_ALERTS = {
   cut: { alert: "linkCut", detail: "Its packets are lost." },
   flap: { alert: "linkFlapping", detail: "It is cut again and again." },
   clog: { alert: "linkClogged", detail: "It holds its packets back." },
+} as const;
+
+const ACTOR_ALERTS = {
+  isolate: { alert: "cutOff", severity: "critical", detail: "No message gets in or out." },
+  crash: { alert: "crashed", severity: "critical", detail: "Timers and waiting messages are lost." },
+  pause: { alert: "paused", severity: "warning", detail: "Messages wait until the pause ends." },
 } as const;
 
 /** What a fault raises by itself. Places that are cut off follow from all faults together. */
@@ -141,8 +177,10 @@ function conditionsOf(fault: NetworkFault, links: readonly number[]): Condition[
       return [{ alert: "linkCut", severity: "warning", subject, detail, places: [...fault.from, ...fault.to] }];
     }
     case "isolate":
+    case "crash":
+    case "pause":
       if (fault.actors.length === 0) return [];
-      return [{ ...cutOff([], "No message gets in or out."), subject: namesText(fault.actors) }];
+      return [{ ...ACTOR_ALERTS[fault.kind], subject: namesText(fault.actors), places: [] }];
     default:
       return [];
   }

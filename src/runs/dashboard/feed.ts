@@ -10,6 +10,7 @@ import { AgentRows } from "./agent-rows.ts";
 import { DeskRows } from "./desk-rows.ts";
 import { deskAgents, deskProfits, deskView, equityOf, feedMarket } from "./desk-view.ts";
 import { HistoryTables } from "./history-tables.ts";
+import { InterventionLog } from "./intervention-log.ts";
 import { twinStresses } from "../summary/twin-stresses.ts";
 import { Marks } from "./marks.ts";
 import { networkAndLedger } from "./network-view.ts";
@@ -20,7 +21,7 @@ import type { AgentView, FillRow, Moment, Row, RunInfo, RunStatus } from "./stat
 import { SwarmLog } from "./swarm-log.ts";
 import { RecentCharts } from "./trades/recent-charts.ts";
 import { WorldTrades } from "./trades/world-trades.ts";
-import { groupAgents, groupProfits, isCrashed, venueMarkets } from "./world-view.ts";
+import { groupAgents, groupProfits, outageOf, venueMarkets } from "./world-view.ts";
 
 const BARS_PER_CHECKPOINT = 4;
 /** A desk may run for years, so its samples thin out: each is at least this share of its age after the last. */
@@ -52,12 +53,14 @@ export class DashboardFeed {
   readonly #world: World | undefined;
   readonly #tables: HistoryTables;
   readonly #marks: Marks;
+  readonly #interventions: InterventionLog | undefined;
   readonly #earlierFills = new Map<string, number>();
   #fills = { buy: 0, sell: 0 };
   #nextPointNs = 0;
   #points = 0;
 
-  constructor(subject: World | RemoteDesk, { isThorough = false } = {}) {
+  /** @param name that of a simulation, which for a fork is not its scenario's */
+  constructor(subject: World | RemoteDesk, { isThorough = false, name = subject.scenario.name } = {}) {
     this.#isThorough = isThorough;
     this.#subject = subject;
     this.#tables = new HistoryTables(subject.kernel);
@@ -65,7 +68,8 @@ export class DashboardFeed {
     if (subject instanceof World) {
       this.trades = new WorldTrades(subject);
       this.#world = subject;
-      this.#run = runInfo(subject.scenario, subject.groups);
+      this.#interventions = new InterventionLog(subject);
+      this.#run = { ...runInfo(subject.scenario, subject.groups), name };
     } else {
       // In real time, wide bars would leave the chart empty for minutes.
       const { scenario, mode, capital } = subject;
@@ -116,6 +120,7 @@ export class DashboardFeed {
       desks: desks.map((desk) => deskView(desk, kernel.nowNs)),
       agents: this.#agents(),
       ...swarm,
+      ...(this.#interventions && { interventions: this.#interventions.view }),
       ...(this.#world && networkAndLedger(this.#world, swarm?.swarm.talks ?? [])),
     };
   }
@@ -129,9 +134,8 @@ export class DashboardFeed {
     const failed = new Set(this.#world?.failures.setAside.map(({ failure }) => failure.actor));
     const hosted = this.#subject.desks.flatMap((desk) => {
       const agents = this.#agentsOf(desk, failed);
-      return this.#world && isCrashed(this.#world, desk.name)
-        ? agents.map((agent) => ({ ...agent, state: "crashed" }))
-        : agents;
+      const outage = this.#world && outageOf(this.#world, desk.name);
+      return outage === undefined ? agents : agents.map((agent) => ({ ...agent, state: outage }));
     });
     return this.#world ? [...hosted, ...groupAgents(this.#world, failed)] : hosted;
   }

@@ -19,6 +19,8 @@ export class Marks {
   #planned: FaultDirective[] = [];
   #faultsSeen = 0;
   readonly #faultEnds = new Map<Draft<MarkRow>, number>();
+  /** Healing does not shorten these. */
+  readonly #pauses = new WeakSet<Draft<MarkRow>>();
   readonly #stresses = new Map<TwinStress, Draft<MarkRow>>();
   readonly #changedAlerts = new Set<NetworkAlert>();
   readonly #alertRows = new Map<NetworkAlert, Draft<MarkRow>>();
@@ -87,10 +89,13 @@ export class Marks {
     const ends = this.#faultEnds;
     for (let fault = this.#planned.at(-1); fault !== undefined && fault.atNs <= nowNs; fault = this.#planned.at(-1)) {
       this.#planned.pop();
-      if (fault.kind === "heal") for (const [row, endNs] of ends) ends.set(row, Math.min(endNs, fault.atNs));
-      else {
+      if (fault.kind === "heal") {
+        for (const [row, endNs] of ends) if (!this.#pauses.has(row)) ends.set(row, Math.min(endNs, fault.atNs));
+      } else {
         const mark = { kind: "fault", label: faultLabel(fault), endNs: null, hasAlert: raisesAlert(fault) } as const;
-        ends.set(this.#table.add(mark, fault.atNs), faultEndNs(fault));
+        const row = this.#table.add(mark, fault.atNs);
+        ends.set(row, faultEndNs(fault));
+        if (fault.kind === "pause") this.#pauses.add(row);
       }
     }
     for (const [row, endNs] of ends) if (endNs <= nowNs && ends.delete(row)) this.#end(row, endNs);

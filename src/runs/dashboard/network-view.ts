@@ -8,24 +8,27 @@ import { latestBlocks } from "./chain-view.ts";
 import type { Draft } from "./history-tables.ts";
 import type { ConversationView, LedgerView, Moment, NetworkView } from "./state.ts";
 import type { Talk } from "./swarm-state.ts";
+import { outageOf } from "./world-view.ts";
 
 /** Keeps the updates of a large topology small. */
 const LINKS_MAX = 400;
 
 export function networkAndLedger(world: World, talks: readonly Talk[]): Pick<Moment, "network" | "ledger"> {
-  const { network, replicated, kernel, assets } = world;
+  const { network, replicated } = world;
   return {
     ...(network && { network: { ...networkView(network), ...talkView(world, network, talks) } }),
-    ...(replicated && { ledger: ledgerView(replicated, assets, kernel.nowNs) }),
+    ...(replicated && { ledger: ledgerView(replicated, world) }),
   };
 }
 
 type TalkView = Pick<NetworkView, "residents" | "conversations">;
 
-function talkView({ scenario, peers }: World, network: Network, talks: readonly Talk[]): TalkView {
+function talkView(world: World, network: Network, talks: readonly Talk[]): TalkView {
+  const { scenario, peers, replicated } = world;
   const { graph, locate } = network.options;
   const nameOf = (place: number): string => graph.places[place].name;
-  const places = new Map([...scenario.venues, ...scenario.desks].map(({ name }) => [name, locate(name).place]));
+  const standing = [...scenario.venues, ...scenario.desks, ...(replicated?.cluster.members ?? [])];
+  const places = new Map(standing.map(({ name }) => [name, locate(name).place]));
   const placeOf = (agent: string): number | undefined => {
     // An agent of a desk is where its desk is. Topics and the pool of signals are nowhere.
     const host = peers.hostOf(agent);
@@ -48,7 +51,10 @@ function talkView({ scenario, peers }: World, network: Network, talks: readonly 
     conversations.set(key, conversation);
   }
   return {
-    residents: Array.from(places, ([name, place]) => ({ name, place: nameOf(place) })),
+    residents: Array.from(places, ([name, place]) => {
+      const outage = outageOf(world, name);
+      return { name, place: nameOf(place), ...(outage && { outage }) };
+    }),
     conversations: [...conversations.values()],
   };
 }
@@ -75,15 +81,23 @@ function networkView({ options, links, counts, alerts }: Network): Omit<NetworkV
   };
 }
 
-function ledgerView(ledger: ReplicatedLedger, { assets }: World["assets"], nowNs: number): LedgerView {
+function ledgerView(ledger: ReplicatedLedger, world: World): LedgerView {
   const { section, cluster, clearing, record } = ledger;
+  const { assets } = world.assets;
+  const names = cluster.members.map(({ name }) => name);
+  const together = world.network?.alerts.outages.mostTogether(names) ?? names.length;
+  const needed = ledger.quorum?.needed ?? null;
+  const leader = ledger.leaderName(world.kernel.nowNs);
+  const isLed = leader !== undefined && outageOf(world, leader) === undefined && together >= (needed ?? 0);
   const audit = ledger.audit();
   const audits = new Map(audit.map(({ name, state }) => [name, state]));
   const ahead = audit.reduce((a, b) => (b.height > a.height ? b : a));
   const accounts = cluster.members[cluster.members.findIndex(({ name }) => name === ahead.name)].ledger();
   return {
     protocol: section.protocol,
-    leader: ledger.leaderName(nowNs) ?? null,
+    leader: isLed ? leader : null,
+    together,
+    needed,
     finalityNs: clearing.latenciesNs.at(-1) ?? null,
     batches: clearing.batchesClosed,
     batchesFinal: clearing.latenciesNs.length,
@@ -96,10 +110,14 @@ function ledgerView(ledger: ReplicatedLedger, { assets }: World["assets"], nowNs
       const text = (units: number): string => unitsText(BigInt(units - outside), decimals);
       return { asset: code, held: text(accounts.total(index + 1)), issued: text(accounts.supply(index + 1)) };
     }),
-    replicas: cluster.members.map(({ name }, number) => ({
-      name,
-      height: record.heightOf(number),
-      audit: audits.get(name) ?? "byzantine",
-    })),
+    replicas: names.map((name, number) => {
+      const outage = outageOf(world, name);
+      return {
+        name,
+        height: record.heightOf(number),
+        audit: audits.get(name) ?? "byzantine",
+        ...(outage && { outage }),
+      };
+    }),
   };
 }

@@ -5,7 +5,8 @@
 //                                     with `&after=SEQUENCE`, only the changes since that earlier state if possible
 //   GET  /api/checkpoint?timeNs=T     the last `Moment` that was kept up to that time or `event`, or null; needs no replay
 //   GET  /api/runs                    the folders of the other runs, newest first
-//   GET  /api/end?run=FOLDER          an `Update` with the end of one of them
+//   GET  /api/end?run=FOLDER          an `Update` with the end of one of them; with `&timeNs=T`, a simulation at that time
+//   GET  /api/settings?run=FOLDER     an `OptionChange` for each setting or file in which it differs from this run
 //   GET  /api/result                  the run's result.json; with `?run=FOLDER`, that of another
 //   GET  /api/summary?desk=NAME       the `RunResult` of a finished run; only a paper run has one for each desk
 //   GET  /report                      likewise its report.html; with `desk=NAME`, that of a paper desk if there is one
@@ -74,6 +75,6 @@ export type Command = { readonly key: string } & (
   | { readonly kind: "pace"; readonly pace: number | null }
   /** A line as for `run --inject`. */
   | { readonly kind: "fault"; readonly fault: string }
-  /** `set` is `group.parameter=value`. */
-  | { readonly kind: "fork"; readonly event: number; readonly set: string }
+  /** `set` is `group.parameter=value`. `keepsLater` repeats what the run got from outside after that event. */
+  | { readonly kind: "fork"; readonly event: number; readonly set: string; readonly keepsLater?: boolean | undefined }
 );

@@ -5,6 +5,7 @@ import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { LimitEntry } from "../../desk/model/limits.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
+import type { Outage } from "../../network/faults/outage-map.ts";
 import type { DecisionRecord } from "../decisions/decision-record.ts";
 import type { SwarmView } from "./swarm-state.ts";
 import type { ForecastStanding } from "../../trading/forecast-watch.ts";
@@ -77,9 +78,13 @@ export interface RunStatus {
 export interface CommandStatus {
   readonly key: string;
   readonly kind: string;
+  /** What it asks for, in words. */
+  readonly asked?: string;
   readonly state: "requested" | "acknowledged" | "failed";
   /** Why it failed; for an acknowledged fork, its folder. */
   readonly detail: string;
+  /** The share of a fork that is done, while it runs. */
+  readonly progress?: number;
 }
 
 export interface Moment {
@@ -94,6 +99,17 @@ export interface Moment {
   readonly network?: NetworkView;
   readonly ledger?: LedgerView;
   readonly swarm?: SwarmView;
+  /** Present in a simulation. */
+  readonly interventions?: InterventionsView;
+}
+
+/** The commands, injected faults, changes of parameters and messages that a simulation has got from outside so far. */
+export interface InterventionsView {
+  readonly count: number;
+  /** The last hundred, oldest first. */
+  readonly latest: readonly { readonly timeNs: number; readonly text: string }[];
+  /** Those of `RunInfo.parameters` that a fork has changed, with their values now. */
+  readonly parameters: Readonly<Record<string, string>>;
 }
 
 export interface NetworkView {
@@ -102,8 +118,8 @@ export interface NetworkView {
   readonly linkCount: number;
   /** Active alerts. Ended ones remain as marks. */
   readonly alerts: readonly (AlertView & { readonly places: readonly string[] })[];
-  /** Where the venues, the desks and the agents that talk are. */
-  readonly residents: readonly { readonly name: string; readonly place: string }[];
+  /** Where the venues, the desks, the replicas and the agents that talk are, and which of them are down. */
+  readonly residents: readonly { readonly name: string; readonly place: string; readonly outage?: Outage }[];
   readonly conversations: readonly ConversationView[];
   readonly messages: number;
   readonly delivered: number;
@@ -131,7 +147,11 @@ export interface LinkView {
 
 export interface LedgerView {
   readonly protocol: string;
+  /** Null also while the replica that takes itself for the leader is down, or has no quorum. */
   readonly leader: string | null;
+  /** The most replicas that are up and reach each other, and how many must; miners need none. */
+  readonly together: number;
+  readonly needed: number | null;
   /** How long the latest final batch took to become final. */
   readonly finalityNs: number | null;
   readonly batches: number;
@@ -148,6 +168,7 @@ export interface LedgerView {
     name: string;
     height: number;
     audit: "equal" | "behind" | "forked" | "different" | "byzantine";
+    outage?: Outage;
   }[];
 }
 
@@ -159,6 +180,7 @@ export interface BlockView {
 }
 
 export interface MarketView {
+  /** In a simulation it is the venue's `Outage` while it has one. */
   readonly phase: string;
   readonly lastTicks: number | null;
   /** Up to ten levels, best first. */
@@ -180,7 +202,7 @@ export interface AgentView {
   readonly positionLots: readonly number[];
   readonly fills: number | null;
   readonly denied: number | null;
-  /** `trading`, `disabled`, `shadow`, `failed`, `crashed`, the grade of the kill that stops it, or what else holds it back. */
+  /** `trading`, `disabled`, `shadow`, `failed`, an `Outage`, "2 crashed" in a larger group, the grade of the kill that stops it, or what else holds it back. */
   readonly state: string;
   /** Only of an agent that decides on bars. */
   readonly charts?: AgentCharts | undefined;

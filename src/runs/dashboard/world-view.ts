@@ -1,16 +1,17 @@
 import type { OrderBook } from "../../market/order-book.ts";
 import { PHASE_NAMES } from "../../model/phase.ts";
 import { Side } from "../../model/side.ts";
+import type { Outage } from "../../network/faults/outage-map.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
 import type { Group, World } from "../../world/world.ts";
 import { type ProfitMeter, profitMeter } from "../summary/profit-meter.ts";
 import { BOOK_LEVELS } from "./desk-view.ts";
 import type { AgentView, Level, MarketView } from "./state.ts";
 
-export function venueMarkets({ venues }: World): MarketView[] {
-  return venues.flatMap(({ venue }) =>
+export function venueMarkets(world: World): MarketView[] {
+  return world.venues.flatMap(({ venue }) =>
     venue.books.map((book) => ({
-      phase: PHASE_NAMES[book.phase],
+      phase: outageOf(world, venue.name) ?? PHASE_NAMES[book.phase],
       lastTicks: book.lastPriceTicks || null,
       bids: bestLevels(book, Side.buy),
       asks: bestLevels(book, Side.sell),
@@ -24,9 +25,6 @@ export function groupAgents(world: World, failed: ReadonlySet<string>): AgentVie
     const { name, kind, accounts } = group;
     const { baseAsset, lotUnits } = world.listing(group.market).listed;
     const lots = Math.trunc(heldBy(world, group, baseAsset) / lotUnits);
-    const areAll = (test: (agent: string) => boolean): boolean =>
-      accounts.every((_, index) => test(agentNameOf(name, index + 1)));
-    const state = areAll((agent) => isCrashed(world, agent)) ? "crashed" : "trading";
     return {
       name,
       desk: null,
@@ -37,7 +35,7 @@ export function groupAgents(world: World, failed: ReadonlySet<string>): AgentVie
       positionLots: world.markets.map((market) => (market === group.market ? lots : 0)),
       fills: null,
       denied: null,
-      state: areAll((agent) => failed.has(agent)) ? "failed" : state,
+      state: groupState(world, group, failed),
     };
   });
 }
@@ -47,8 +45,29 @@ export function groupProfits(world: World): number[] {
   return world.groups.filter(hasAccounts).map((group) => Number(profitOf(world, group)));
 }
 
-export function isCrashed({ kernel }: World, actor: string): boolean {
-  return kernel.outages.isCrashed(kernel.find(actor));
+/** Why a venue, a replica, a desk or an agent without a desk takes no part now. */
+export function outageOf({ network, replicated, scenario }: World, actor: string): Outage | undefined {
+  const outages = network?.alerts.outages;
+  if (outages === undefined || outages.isEmpty) return undefined;
+  const venues = scenario.venues.map(({ name }) => name);
+  if (venues.includes(actor)) return outages.of(actor);
+  const replicas = replicated?.cluster.members.map(({ name }) => name) ?? [];
+  return replicas.includes(actor) ? outages.ofReplica(actor, replicas) : outages.ofTrader(actor, venues);
+}
+
+/** The state of all its agents, or else how many are in the gravest one. */
+function groupState({ network }: World, { name, accounts, market }: Group, failed: ReadonlySet<string>): string {
+  const outages = network?.alerts.outages;
+  if (failed.size === 0 && outages?.isEmpty !== false) return "trading";
+  const states = accounts.map((_, index) => {
+    const agent = agentNameOf(name, index + 1);
+    return failed.has(agent) ? "failed" : outages?.ofTrader(agent, [market.venue]);
+  });
+  for (const state of ["failed", "crashed", "paused", "cutOff"]) {
+    const { length } = states.filter((each) => each === state);
+    if (length > 0) return length === states.length ? state : `${length} ${state}`;
+  }
+  return "trading";
 }
 
 function hasAccounts({ accounts }: Group): boolean {

@@ -10,9 +10,11 @@ import { keyedHashKeyring } from "../../consensus/keyed-hash.ts";
 import { AccountLedger } from "../../consensus/ledger/account-ledger.ts";
 import type { Opening } from "../../consensus/ledger/accounts.ts";
 import type { Keyring, SignatureScheme, Signer } from "../../consensus/signature.ts";
+import { quorumOf } from "../../consensus/streamlet/rules.ts";
 import type { Kernel } from "../../kernel/kernel.ts";
 import type { Ledger } from "../../market/ledger.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
+import type { Quorum } from "../../network/faults/network-alerts.ts";
 import type { LedgerSection } from "../scenario/ledger-schema.ts";
 import { CLEARING_NAME, replicaNames } from "../scenario/ledger-schema.ts";
 import { ClearingActor, UNDER_WAY_MAX } from "./clearing-actor.ts";
@@ -96,6 +98,14 @@ export class ReplicatedLedger {
       const forkHeight = this.record.forkHeight(number, rivals);
       return forkHeight === undefined ? audit : { ...audit, state: "forked", forkHeight };
     });
+  }
+
+  /** Undefined for miners, each of which goes on alone. */
+  get quorum(): Quorum | undefined {
+    const { protocol, replicas: count } = this.section;
+    if (protocol === "proofOfWork") return undefined;
+    const needed = protocol === "raft" ? Math.floor(count / 2) + 1 : quorumOf(count);
+    return { replicas: replicaNames(this.section), needed };
   }
 
   leaderName(nowNs: Nanos): string | undefined {
