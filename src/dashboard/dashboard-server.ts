@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { globSync } from "node:fs";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -11,9 +10,11 @@ import { Access, secretIn } from "./access.ts";
 import { Commands } from "./commands.ts";
 import { PAGE_POLICY, REPORT_POLICY, sendAsset, sendError, sendFile, sendJson } from "./files.ts";
 import { END } from "./playback/playback.ts";
+import { fileOfDesk, isReportAddress, sendReport } from "./reports.ts";
 import type { RunArchive } from "./run-archive.ts";
 import type { Seek } from "./seeker.ts";
 import type { DashboardSource, ProjectRuns } from "./source.ts";
+import { differencesOf, returnsOf } from "./stored-comparison.ts";
 import type { Detail } from "./update-stream.ts";
 import { UpdateStream } from "./update-stream.ts";
 import { tradesFor } from "./trades/trade-routes.ts";
@@ -132,6 +133,13 @@ export class DashboardServer {
     return project;
   }
 
+  /** @param run null for the server's own @throws {UserError} unless it is that, a listed run or one to compare with */
+  #folderOf(run: string | null): string {
+    const { project, status } = this.#source;
+    if (project !== undefined) return project.listed(run);
+    return run === null || run === status.folder ? status.folder : this.#archive.other(run);
+  }
+
   #tickIn(ms: number): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#tick(), ms);
@@ -172,7 +180,7 @@ export class DashboardServer {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const url = new URL(`http://dashboard${request.url}`);
-    response.setHeader("content-security-policy", url.pathname === "/report" ? REPORT_POLICY : PAGE_POLICY);
+    response.setHeader("content-security-policy", isReportAddress(url) ? REPORT_POLICY : PAGE_POLICY);
     response.setHeader("x-content-type-options", "nosniff");
     response.setHeader("referrer-policy", "same-origin");
     response.setHeader("cache-control", "no-store");
@@ -198,13 +206,10 @@ export class DashboardServer {
 
   async #get(url: URL, request: IncomingMessage, response: ServerResponse): Promise<void> {
     const run = url.searchParams.get("run");
-    const sendRunFile = (name: string): Promise<void> => {
-      const cwd =
-        this.#source.project?.listed(run) ?? (run === null ? this.#source.status.folder : this.#archive.other(run));
-      const ofDesk = join("desks", url.searchParams.get("desk") ?? "", name);
-      const path = join(cwd, globSync(`desks/*/${name}`, { cwd }).includes(ofDesk) ? ofDesk : name);
-      return sendFile(response, { path, ifMissing: `the run has no ${name}` });
-    };
+    if (isReportAddress(url)) {
+      const isList = this.#source.project !== undefined;
+      return sendReport(response, url, { folderOf: (each) => this.#folderOf(each), isList });
+    }
     const [event = Infinity, timeNs = Infinity, after] = ["event", "timeNs", "after"].map((name) =>
       numberIn(url, name),
     );
@@ -227,10 +232,10 @@ export class DashboardServer {
       case "/api/list":
         return sendJson(response, JSON.stringify(await this.#project.list()));
       case "/api/curve":
-        return sendJson(response, JSON.stringify(await this.#project.curve(run)));
+        return sendJson(response, JSON.stringify(await returnsOf(this.#folderOf(run))));
       case "/api/differences": {
-        const folders = { a: url.searchParams.get("a"), b: url.searchParams.get("b") };
-        return sendJson(response, JSON.stringify(await this.#project.differences(folders)));
+        const [a, b] = ["a", "b"].map((name) => this.#folderOf(url.searchParams.get(name)));
+        return sendJson(response, JSON.stringify(await differencesOf({ a, b })));
       }
       case "/api/runs":
         return sendJson(response, JSON.stringify(this.#archive.others));
@@ -238,15 +243,16 @@ export class DashboardServer {
         return sendJson(response, await this.#archive.endOf(run ?? "none", this.#status, timeNs));
       case "/api/settings":
         return sendJson(response, JSON.stringify(this.#archive.differencesTo(run ?? "none")));
-      case "/api/result":
-        return sendRunFile("result.json");
+      case "/api/result": {
+        const folder = this.#folderOf(run);
+        const file = fileOfDesk(folder, { desk: url.searchParams.get("desk"), name: "result.json" });
+        return sendFile(response, { path: join(folder, file), ifMissing: "the run has no result.json" });
+      }
       case "/api/summary": {
         const result = await this.#source.result?.(url.searchParams.get("desk"));
         if (result === undefined) return sendError(response, 404, "the run has no summary");
         return sendJson(response, JSON.stringify(result));
       }
-      case "/report":
-        return sendRunFile("report.html");
       default:
         return sendAsset(response, url);
     }

@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { escapeHtml, pageOf } from "../runs/report/html.ts";
 
 const WEB = fileURLToPath(new URL("../../dist/web", import.meta.url));
 const TYPES: Readonly<Record<string, string>> = {
@@ -12,6 +13,8 @@ const TYPES: Readonly<Record<string, string>> = {
   ".svg": "image/svg+xml",
   ".woff2": "font/woff2",
 };
+const ERROR_STYLE =
+  "html { color-scheme: light dark; } main { max-width: 40rem; margin: 2rem auto; padding: 0 1rem; font: 15px/1.5 system-ui, sans-serif; overflow-wrap: anywhere; } h1 { font-size: 1.3rem; }";
 
 export const PAGE_POLICY =
   "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -36,7 +39,17 @@ export function sendJson(response: ServerResponse, json: string, status = 200): 
   response.writeHead(status, { "content-type": TYPES[".json"] }).end(json);
 }
 
+export function sendHtml(response: ServerResponse, html: string, status = 200): void {
+  response.writeHead(status, { "content-type": TYPES[".html"] }).end(html);
+}
+
+/** A person who has followed a link gets a page, and a program gets JSON. */
 export function sendError(response: ServerResponse, status: number, error: string): void {
   if (response.headersSent) response.destroy();
-  else sendJson(response, JSON.stringify({ error }), status);
+  else if (response.req.headers.accept?.includes("text/html") === true) {
+    const title = "This page cannot be shown";
+    const body = `<main><h1>${title}</h1><p>${escapeHtml(error)}</p></main>`;
+    response.setHeader("content-security-policy", REPORT_POLICY);
+    sendHtml(response, pageOf({ title, style: ERROR_STYLE, body }), status);
+  } else sendJson(response, JSON.stringify({ error }), status);
 }

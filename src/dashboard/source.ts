@@ -1,4 +1,3 @@
-import type { ComparisonTables } from "../runs/comparison/comparison-tables.ts";
 import type { Command, ListedRun, RunResult, Update } from "../runs/dashboard/protocol.ts";
 import type { Moment, RunStatus } from "../runs/dashboard/state.ts";
 import type { Point } from "./playback/playback.ts";
@@ -40,8 +39,6 @@ export type ControlCommand = Exclude<Command, { kind: "fork" }>;
 export interface ProjectRuns {
   list(): Promise<ListedRun[]>;
   listed(folder: string | null): string;
-  curve(folder: string | null): Promise<(readonly [timeMs: number, gain: number])[]>;
-  differences(folders: Record<"a" | "b", string | null>): Promise<ComparisonTables>;
   /** @returns the address of its dashboard */
   open(folder: string | null): Promise<string>;
 }

@@ -30,7 +30,7 @@ test("a swarm's backtest opens on its stored summary and its members, and its ti
   const folder = harness.record("examples/swarm/faber.ts", ["backtest", "examples/swarm/turtle.ts", ...DATA]);
   const madeUp = "These prices are <b>made up</b>.";
   const { summary } = rewrite(folder, (stored) => ({ ...stored, summary: { ...stored.summary, madeUp } }));
-  expect((await describeRun(folder)).detail).toMatch(/^made-up prices: /);
+  expect((await describeRun(folder)).isMadeUp).toBe(true);
   const { url } = await harness.serve(["dashboard", folder]);
   const page = await harness.open(url);
   await shows(

@@ -151,7 +151,7 @@ function placesOf<Row>(columns: readonly LiveColumn<Row>[]): Place[] {
 
 function ordinary<Row>(columns: readonly LiveColumn<Row>[], flight: Flight): Column<Row>[] {
   const lineOf = ([text, pen, tooltip]: Line, index: number): ReactNode => (
-    <div key={index} title={tooltip} style={styleOf(pen, LINE_PX)}>
+    <div key={index} title={tooltip ?? text} style={styleOf(pen, LINE_PX)}>
       <span className={pen.arrow && `arrow ${pen.arrow > 0 ? "gain" : "loss"}`}>{text}</span>
     </div>
   );

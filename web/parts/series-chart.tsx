@@ -120,7 +120,7 @@ export function SeriesChart({
       observer.disconnect();
       created.destroy();
     };
-  }, [run, theme, colour, second, hasAxes, data.length]);
+  }, [run.startNs, run.barNs, run.isOnBars, theme, colour, second, hasAxes, data.length]);
   useEffect(() => {
     plot?.setData(data);
     if (spanNs !== undefined) plot?.setScale("x", { min: 0, max: spanNs });

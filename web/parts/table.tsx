@@ -1,6 +1,6 @@
 import { useIsPhone } from "../session/phone.ts";
 import { Empty } from "./panel.tsx";
-import { type ReactNode, type RefObject, useRef } from "react";
+import { type ReactNode, type RefObject, useLayoutEffect, useRef, useState } from "react";
 import { useVirtualizer } from "@tanstack/react-virtual";
 
 /** A heading, a relative width and a cell. Columns are aligned as numbers unless marked as text. */
@@ -32,15 +32,23 @@ export function withoutMinor<Each extends readonly [heading: string, ...unknown[
   return columns.filter(([heading]) => !minor.includes(heading));
 }
 
-/** Renders only the rows in sight. */
+/** Leaves out minor columns, the last named first, until the widths add up to no more than `room`. */
+function fitting<T>(columns: readonly Column<T>[], minor: Minor, room: number): readonly Column<T>[] {
+  if (minor.length === 0 || columns.reduce((sum, [, width]) => sum + width, 0) <= room) return columns;
+  return fitting(withoutMinor(columns, minor.slice(-1)), minor.slice(0, -1), room);
+}
+
+/** Renders only the rows in sight. @param unitPx the least that a unit of the columns' widths needs */
 export function Table<T>({
   empty,
   minor = [],
+  unitPx = 0,
   ...content
-}: Content<T> & { empty: readonly [title: string, text: string]; minor?: Minor }): ReactNode {
+}: Content<T> & { empty: readonly [title: string, text: string]; minor?: Minor; unitPx?: number }): ReactNode {
   const { rows, rowPx = ROW_PX } = content;
-  const columns = useIsPhone() ? withoutMinor(content.columns, minor) : content.columns;
   const visible = useVisibleRows({ count: rows.length, rowPx });
+  const widthPx = useWidth(unitPx > 0 ? visible.ref : undefined);
+  const columns = fitting(content.columns, minor, useIsPhone() ? 0 : widthPx / unitPx);
   return (
     <div className="scroll" ref={visible.ref} tabIndex={0}>
       {rows.length === 0 ? (
@@ -100,6 +108,19 @@ export function TableRows<T>({
       </tbody>
     </table>
   );
+}
+
+/** Infinite until it is measured, and without an element. */
+function useWidth(ref: RefObject<HTMLElement | null> | undefined): number {
+  const [widthPx, setWidthPx] = useState(Infinity);
+  useLayoutEffect(() => {
+    const element = ref?.current;
+    if (!element) return undefined;
+    const observer = new ResizeObserver(() => setWidthPx(element.clientWidth));
+    observer.observe(element);
+    return () => observer.disconnect();
+  }, [ref]);
+  return widthPx;
 }
 
 interface VisibleRows {

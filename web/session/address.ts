@@ -1,4 +1,4 @@
-import { useCallback, useEffect, useState } from "react";
+import { useCallback, useEffect, useRef, useState } from "react";
 
 /** The run, view, time and selection, which the URL's fragment keeps. Without `time` and `event` the page shows now. */
 export type Address = Readonly<
@@ -17,7 +17,9 @@ export type Address = Readonly<
       | "closed"
       | "member"
       | "trade"
-      | "fill",
+      | "fill"
+      | "ticked"
+      | "list",
       string | undefined
     >
   >
@@ -28,18 +30,27 @@ const WRITE_DELAY_MS = 150;
 
 export function useAddress(): [Address, (change: Address) => void] {
   const [address, setAddress] = useState(() => read(location.href));
+  const viewOfEntry = useRef(address.view);
   useEffect(() => {
     // A delayed write of the earlier address may have replaced the new URL by now.
-    const reread = ({ newURL }: HashChangeEvent): void => setAddress(read(newURL));
+    const reread = ({ newURL }: HashChangeEvent): void => {
+      const next = read(newURL);
+      viewOfEntry.current = next.view;
+      setAddress(next);
+    };
     addEventListener("hashchange", reread);
     return () => removeEventListener("hashchange", reread);
   }, []);
   useEffect(() => {
     const entries = Object.entries(address).filter((entry): entry is [string, string] => entry[1] !== undefined);
-    const timer = setTimeout(
-      () => history.replaceState(null, "", `#${new URLSearchParams(entries).toString()}`),
-      WRITE_DELAY_MS,
-    );
+    const fragment = `#${new URLSearchParams(entries).toString()}`;
+    // Each view has an entry in the browser's history, so that Back leads to the one before.
+    if (address.view !== viewOfEntry.current) {
+      viewOfEntry.current = address.view;
+      history.pushState(null, "", fragment);
+      return undefined;
+    }
+    const timer = setTimeout(() => history.replaceState(null, "", fragment), WRITE_DELAY_MS);
     return () => clearTimeout(timer);
   }, [address]);
   return [address, useCallback((change) => setAddress((old) => ({ ...old, ...change })), [])];

@@ -1,3 +1,4 @@
+import { shellQuoted } from "../../src/core/shell-quote.ts";
 import { blockText } from "../../src/desk/model/block-kinds.ts";
 import type { Block } from "../../src/desk/model/block-kinds.ts";
 import { currentView, Navigation, showsResult } from "./navigation.tsx";
@@ -65,7 +66,7 @@ export function App(): ReactNode {
               every second.
               {status.phase === "ended" &&
                 id !== undefined &&
-                ` The run has ended: reopen it with tradeswarm dashboard ${status.folder}`}
+                ` The run has ended: reopen it with tradeswarm dashboard ${shellQuoted(status.folder)}`}
             </p>
           )}
           {[...new Set([...status.problems, ...(status.phase === "running" ? (past?.status.problems ?? []) : [])])].map(

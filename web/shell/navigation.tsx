@@ -158,6 +158,7 @@ export function Navigation(): ReactNode {
   const { go, toggleTheme } = flight;
   const views = viewsOf(flight);
   const current = views.includes(currentView(flight)) ? currentView(flight) : RESULT;
+  const list = listAddress(flight);
   const [showsHelp, setShowsHelp] = useState(false);
   useKeys({
     ...Object.fromEntries(views.map(({ name }, index) => [index + 1, () => go({ view: name })])),
@@ -167,6 +168,12 @@ export function Navigation(): ReactNode {
     <>
       <nav aria-label="Views">
         <Navigation2 fill="currentColor" />
+        {list !== undefined && (
+          <a href={list}>
+            <List size={20} />
+            All runs
+          </a>
+        )}
         {views.map(({ name, title, icon }) => (
           <button key={name} aria-current={name === current.name && "page"} onClick={() => go({ view: name })}>
             {icon}
@@ -196,6 +203,12 @@ export function Navigation(): ReactNode {
       )}
     </>
   );
+}
+
+/** The list that has opened this run. An address may come from anywhere, so only one of the same machine counts. */
+function listAddress({ address: { list } }: Flight): string | undefined {
+  const url = list === undefined ? null : URL.parse(`http://${list}`);
+  return url !== null && [location.hostname, "localhost"].includes(url.hostname) ? url.origin : undefined;
 }
 
 const SHORTCUTS = {

@@ -58,15 +58,17 @@ export function RunBar(): ReactNode {
         ) : (
           now.markets.length > 0 && (
             <small className="clip">
-              {status.hasMadeUpPrices === true && run.mode === "BACKTEST" && (
-                <span className="warning">Made-up prices · </span>
-              )}
               {hasSeed && `Seed ${run.seed} · `}
               {countText(run.agents, isSwarmOnBars ? "member" : "agent")}
             </small>
           )
         )}
       </div>
+      {status.hasMadeUpPrices === true && run.mode === "BACKTEST" && !showsResult(flight) && (
+        <div className="made-up">
+          <b className="tag warning">Made-up prices</b>
+        </div>
+      )}
       {!showsResult(flight) && (
         <>
           <div className="clock">

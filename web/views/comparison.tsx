@@ -12,16 +12,20 @@ import UPlot from "uplot";
 import { type MomentPair, useSameMoment } from "../time/same-moment.ts";
 import { WhatDiffers } from "../time/what-differs.tsx";
 import { ReportPanel } from "./results.tsx";
+import { StoredComparison } from "./stored-comparison.tsx";
 
 export function ComparisonView(): ReactNode {
   const {
     address: { other },
+    run,
     status,
     go,
   } = useFlight();
   const [tab, setTab] = useState(0);
   const runs = useFetched<string[]>("api/runs", other);
-  const end = useSameMoment(other);
+  // A backtest on bars is compared by its files, so nothing is replayed.
+  const isStored = run.isOnBars === true;
+  const end = useSameMoment(isStored ? undefined : other);
   const hint = `Choose another run above${status.can.includes("fork") ? ", or fork this one" : ""}.`;
   let content = <Notice title="No run chosen" text={runs.error ?? hint} />;
   if (other && tab === 1)
@@ -31,6 +35,8 @@ export function ComparisonView(): ReactNode {
         <ReportPanel title="The other report" run={other} />
       </div>
     );
+  else if (other && (isStored || (status.phase === "ended" && end.value?.other.run.isOnBars === true)))
+    content = <StoredComparison other={other} />;
   else if (end.value) content = <SideBySide {...end.value} />;
   else if (other)
     content = (
@@ -45,8 +51,8 @@ export function ComparisonView(): ReactNode {
           onChange={({ target }) => go({ other: target.value || undefined })}
         >
           <option value="">Compare with…</option>
-          {runs.value?.map((run) => (
-            <option key={run}>{run}</option>
+          {runs.value?.map((folder) => (
+            <option key={folder}>{folder}</option>
           ))}
         </select>
         {status.can.includes("report") && <Tabs labels={["Overview", "Reports"]} selected={tab} onSelect={setTab} />}

@@ -1,6 +1,6 @@
 import { useFlight } from "../session/flight.ts";
 import { Empty, Panel } from "../parts/panel.tsx";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useRef, useState } from "react";
 
 export function ResultsView(): ReactNode {
   return (
@@ -15,6 +15,17 @@ export function ReportPanel({ title, run }: { title: string; run?: string }): Re
   const { desk, isOffline } = useFlight();
   const [isLoaded, setLoaded] = useState(false);
   const path = `report?${new URLSearchParams({ ...(desk && { desk: desk.name }), ...(run && { run }) }).toString()}`;
+  const frame = useRef<HTMLIFrameElement>(null);
+  useEffect(() => {
+    // The report is sandboxed, and asks this page to follow its links.
+    const follow = ({ source, data }: MessageEvent<unknown>): void => {
+      const address = URL.parse(String(data))?.href;
+      if (source === frame.current?.contentWindow && address?.startsWith(`${location.origin}/report/`) === true)
+        frame.current.src = address;
+    };
+    addEventListener("message", follow);
+    return () => removeEventListener("message", follow);
+  }, []);
   return (
     <Panel
       title={title}
@@ -27,7 +38,7 @@ export function ReportPanel({ title, run }: { title: string; run?: string }): Re
       {isOffline && !isLoaded ? (
         <Empty title="No connection">The report loads when the server is back.</Empty>
       ) : (
-        <iframe title={title} src={path} sandbox="allow-scripts" onLoad={() => setLoaded(true)} />
+        <iframe ref={frame} title={title} src={path} sandbox="allow-scripts" onLoad={() => setLoaded(true)} />
       )}
     </Panel>
   );

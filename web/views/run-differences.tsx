@@ -1,3 +1,4 @@
+import { withTrueMinus } from "../format.ts";
 import { useFetched } from "../session/fetched.ts";
 import { Empty, Panel } from "../parts/panel.tsx";
 import type { ComparisonTables } from "../../src/runs/comparison/comparison-tables.ts";
@@ -13,7 +14,7 @@ export function RunDifferences({ a, b }: { a: string; b: string }): ReactNode {
         <Empty title={error ? "Not compared" : "Loading"}>{error}</Empty>
       </Panel>
     );
-  const { runs, warnings, figures, options, code, trade, sames } = value;
+  const { runs, profits, warnings, figures, options, code, trade, sames } = value;
   return (
     <Panel title="Differences">
       <div className="differences">
@@ -22,14 +23,16 @@ export function RunDifferences({ a, b }: { a: string; b: string }): ReactNode {
             {warning}
           </p>
         ))}
-        {runs.map(([letter, run, period]) => (
+        {runs.map(([letter, run, period], at) => (
           <p key={letter}>
             <b>{letter}</b> {run}
             <br />
             <span className="muted">{period}</span>
+            <br />
+            {withTrueMinus(profits[at])}
           </p>
         ))}
-        <Cells title="Figures" rows={figures} />
+        <Cells title="Figures" rows={figures.map((row) => row.map(withTrueMinus))} />
         <Cells title="Options that differ" rows={options} />
         {code.map(({ title, lines, remark }, file) => (
           <section key={file}>

@@ -1,13 +1,14 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorText, UserError } from "../../core/errors.ts";
+import { shellQuoted } from "../../core/shell-quote.ts";
 import type { ListedRun } from "../../runs/dashboard/protocol.ts";
 import { deskSummaries, hasFile } from "../../runs/kinds/run-files.ts";
 import { kindOf } from "../../runs/kinds/run-kinds.ts";
 import { equityOf } from "../../runs/kinds/stored-equity.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
-import { storedResult } from "../run-result.ts";
+import { missingReportText } from "../reports.ts";
 
 const FIGURES = ["totalReturn", "sharpe", "maxDrawdown", "trades"] as const;
 const STAMP = /(?:^|\/)([^/]+)\/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z[^/]*(.*)/;
@@ -26,6 +27,7 @@ export async function describeRun(folder: string): Promise<ListedRun> {
     figures: {},
     opens: null,
     isRunning: false,
+    isMadeUp: false,
     problem: null,
   };
   try {
@@ -52,17 +54,17 @@ function readInto(run: Draft): Readonly<Record<string, unknown>> {
   run.kind = kind.label;
   if (kind.name === "desk") {
     run.opens = run.isRunning ? "dashboard" : null;
-    run.detail = run.isRunning ? "" : "stopped; tradeswarm status shows what it holds";
+    run.detail = run.isRunning ? "" : `stopped; see what it holds with tradeswarm status --desk ${shellQuoted(folder)}`;
     return {};
   }
   // A journal can be played even if the files beside it are damaged.
   if (hasFile(folder, "journal.tsj")) run.opens = "dashboard";
-  const { label = kind.label, detail = "", problem = null, performance = {} } = kind.describe?.(folder) ?? {};
+  const { label = kind.label, detail = "", problem, performance = {}, madeUp } = kind.describe?.(folder) ?? {};
   if (kind.replay === "backtest" || deskSummaries(folder).length > 0) run.opens = "dashboard";
   run.kind = label;
-  const isMadeUp = kind.name === "backtest" && storedResult(folder)?.summary.madeUp !== undefined;
-  run.detail = isMadeUp ? `made-up prices: ${detail}` : detail;
-  run.problem = problem;
+  run.isMadeUp = madeUp !== undefined;
+  run.detail = detail;
+  run.problem = problem ?? (run.opens === null ? missingReportText("report.html") : null);
   return performance;
 }
 

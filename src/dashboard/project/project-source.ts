@@ -1,17 +1,16 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { extname, join } from "node:path";
 import { UserError } from "../../core/errors.ts";
+import { shellQuoted } from "../../core/shell-quote.ts";
 import type { ListedRun, Update } from "../../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
-import { compareRuns } from "../../runs/comparison/compare-runs.ts";
-import { type ComparisonTables, comparisonTables } from "../../runs/comparison/comparison-tables.ts";
-import { equityOf } from "../../runs/kinds/stored-equity.ts";
 import { readText } from "../../live/desk/desk-folder.ts";
 import { Access, secretIn } from "../access.ts";
 import { emptySnapshot } from "../recorded-source.ts";
 import type { DashboardSource, ProjectRuns } from "../source.ts";
-import { describeRun, deskOf, isRunning } from "./describe-run.ts";
+import { deskOf, isRunning } from "./describe-run.ts";
 import { findRuns } from "./find-runs.ts";
+import { KnownRuns } from "./known-runs.ts";
 import type { RunAnswer, RunRequest } from "./run-main.ts";
 
 const MAIN = new URL(`run-main${extname(import.meta.filename)}`, import.meta.url);
@@ -25,6 +24,7 @@ export class ProjectSource implements DashboardSource, ProjectRuns, Disposable {
   readonly status: DashboardSource["status"];
   readonly #roots: readonly string[];
   readonly #options: Omit<RunRequest, "folder">;
+  readonly #known = new KnownRuns();
   readonly #open = new Map<string, { readonly child: ChildProcess; readonly url: Promise<string> }>();
 
   constructor(roots: readonly string[], options: Omit<RunRequest, "folder">) {
@@ -37,23 +37,15 @@ export class ProjectSource implements DashboardSource, ProjectRuns, Disposable {
     return emptySnapshot(this.#options.runs, status);
   }
 
-  async list(): Promise<ListedRun[]> {
-    const runs: ListedRun[] = [];
-    for (const folder of findRuns(this.#roots)) runs.push(await describeRun(folder));
-    return runs;
+  list(): Promise<ListedRun[]> {
+    return this.#known.describe(findRuns(this.#roots));
   }
 
   listed(folder: string | null): string {
     if (folder !== null && findRuns(this.#roots).includes(folder)) return folder;
-    throw new UserError(`run: expected a run below ${this.#roots.join(" or ")}, found ${folder}`);
-  }
-
-  async curve(folder: string | null): ReturnType<ProjectRuns["curve"]> {
-    return (await equityOf(this.listed(folder))).map(({ timeMs, gain }) => [timeMs, gain]);
-  }
-
-  async differences({ a, b }: Record<"a" | "b", string | null>): Promise<ComparisonTables> {
-    return comparisonTables(await compareRuns({ a: this.listed(a), b: this.listed(b) }));
+    throw new UserError(
+      `run: expected a run below ${this.#roots.join(" or ")}, found ${folder}. If it was moved or deleted, reload the list.`,
+    );
   }
 
   async open(asked: string | null): Promise<string> {
@@ -80,7 +72,9 @@ export class ProjectSource implements DashboardSource, ProjectRuns, Disposable {
       };
       child.on("message", (answer: RunAnswer) => ("url" in answer ? resolve(answer.url) : fail(answer.error)));
       for (const event of ["error", "exit"])
-        child.on(event, () => fail(`${folder} could not be opened: try tradeswarm dashboard with it`));
+        child.on(event, () =>
+          fail(`${folder} could not be opened: see why with tradeswarm dashboard ${shellQuoted(folder)}`),
+        );
     });
     return { child, url };
   }

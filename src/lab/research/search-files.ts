@@ -82,6 +82,8 @@ const VERDICT = z.object({
 
 export const SEARCH_STATE = z.object({
   format: z.literal(1),
+  /** The sentence on made-up prices, if the data has such. */
+  madeUp: z.string().optional(),
   cutMs: z.number(),
   trials: z.array(TRIAL),
   /** A trial that is paid for, and has not finished. */

@@ -31,7 +31,7 @@ const MEMBER = z.object({ name: z.string(), profit: z.number(), trades: z.number
 const STORED_RESULT = z.object({
   members: z.array(MEMBER).optional(),
   madeUp: z.string().optional(),
-  summary: z.object({ madeUp: z.string().optional() }).optional(),
+  summary: z.object({ madeUp: z.string().optional(), currency: z.string().optional() }).optional(),
 });
 
 export interface ComparedRun {
@@ -39,6 +39,11 @@ export interface ComparedRun {
   readonly kind: RunKind["label"];
   readonly from: string;
   readonly to: string;
+  /** The currency of its amounts, if it has stored that. */
+  readonly currency?: string;
+  /** Its equity at the start, and what it has made since. */
+  readonly cash?: number;
+  readonly profit?: number;
   /** Null where the run has none. */
   readonly figures: Readonly<Record<(typeof FIGURE_NAMES)[number], number | null>>;
   /** The return since its start, at about a thousand times at most. */
@@ -121,6 +126,10 @@ export function memberNames({ a, b }: Pick<RunComparison, "a" | "b">): string[] 
   return [...new Set([...(a.members ?? []), ...(b.members ?? [])].map(({ name }) => name))];
 }
 
+export function differInCurrency({ a, b }: Pick<RunComparison, "a" | "b">): boolean {
+  return a.currency !== undefined && b.currency !== undefined && a.currency !== b.currency;
+}
+
 function madeUpOf(a: Side, b: Side): string | undefined {
   if (a.madeUp === b.madeUp) return a.madeUp;
   return Object.entries({ A: a, B: b })
@@ -150,8 +159,13 @@ async function readSide(path: string): Promise<Side> {
     const tables = join(run, dirname(curve[0]));
     const file = [join(dirname(curve[0]), "performance.json"), "sweep.json"].find((name) => hasFile(run, name));
     const { members, madeUp, summary } = file === undefined ? {} : readRunJson(run, file, STORED_RESULT);
+    const currency = summary?.currency;
     const hasMembers = members !== undefined && kind.name !== "walk-forward";
-    const shown = { ...(await describe(run, kind, description)), ...(hasMembers && { members }) };
+    const shown = {
+      ...(await describe(run, kind, description)),
+      ...(currency !== undefined && { currency }),
+      ...(hasMembers && { members }),
+    };
     return {
       shown,
       kind,
@@ -182,7 +196,9 @@ async function describe(run: string, kind: RunKind, description: RunDescription 
   const step = Math.ceil(rows.length / CURVE_POINTS_MAX);
   const points = rows.filter((row, at) => at % step === 0 || row === last);
   const [from, to] = [rows[0], last].map(({ timeMs }) => new Date(timeMs).toISOString());
-  return { run, kind: label, from, to, figures, curve: points.map(({ timeMs, gain }) => [timeMs, gain]) };
+  const cash = rows[0].equity;
+  const money = cash === undefined || last.equity === undefined ? {} : { cash, profit: last.equity - cash };
+  return { run, kind: label, from, to, ...money, figures, curve: points.map(({ timeMs, gain }) => [timeMs, gain]) };
 }
 
 /** Whether both record the same kind of options. */
@@ -204,6 +220,8 @@ function* warningsOn(a: Side, b: Side): Generator<string> {
         : `A has ${dataA.text}, B ${dataB.text}`;
     yield `The runs have different data: ${found}.`;
   }
+  if (differInCurrency({ a: a.shown, b: b.shown }))
+    yield `The runs count in different currencies: A in ${a.shown.currency}, B in ${b.shown.currency}.`;
   if ((a.setup.code.length === 0) !== (b.setup.code.length === 0))
     yield `${a.setup.code.length === 0 ? "A" : "B"} lists no code, so no lines were compared.`;
   const [periodA, periodB] = [a, b].map(({ shown }) => periodText(shown));

@@ -1,13 +1,22 @@
 // A comparison of two runs in words, for the terminal and the dashboard alike.
 import { amountText, moneyText, numberText, percentText, signed } from "../performance/figure-text.ts";
 import type { CodeChange } from "./code-changes.ts";
-import { FIGURE_NAMES, memberNames, periodText, type RunComparison } from "./compare-runs.ts";
+import {
+  type ComparedRun,
+  differInCurrency,
+  FIGURE_NAMES,
+  memberNames,
+  periodText,
+  type RunComparison,
+} from "./compare-runs.ts";
 import type { ComparedTrade } from "./first-difference.ts";
 import { momentText } from "./run-setup.ts";
 
 /** Each table has its head as its first row, and is empty if there is nothing to show. */
 export interface ComparisonTables {
   readonly runs: readonly (readonly [letter: string, run: string, period: string])[];
+  /** What each of `runs` has made, and on how much cash. Empty for one that has stored only returns. */
+  readonly profits: readonly string[];
   readonly warnings: readonly string[];
   readonly figures: readonly (readonly string[])[];
   readonly options: readonly (readonly string[])[];
@@ -48,6 +57,7 @@ export function comparisonTables(comparison: RunComparison): ComparisonTables {
   ]);
   return {
     runs: Object.entries({ A: a, B: b }).map(([letter, run]) => [letter, run.run, periodText(run)]),
+    profits: [a, b].map(profitOnCash),
     warnings: madeUp === undefined ? warnings : [madeUp, ...warnings],
     figures: [["", "A", "B", "Difference"], ...figureRows(comparison), ...memberRows(comparison)],
     options: options.length === 0 ? [] : [["Option", "A", "B"], ...optionRows],
@@ -67,11 +77,20 @@ export function comparisonTables(comparison: RunComparison): ComparisonTables {
   };
 }
 
+function profitOnCash({ profit, cash, currency }: ComparedRun): string {
+  if (profit === undefined || cash === undefined) return "";
+  const unit = currency === undefined ? "" : ` ${currency}`;
+  return `${signed(moneyText(profit))}${unit} on ${moneyText(cash)}${unit}`;
+}
+
 function figureRows({ a, b }: RunComparison): string[][] {
   return FIGURE_NAMES.flatMap((name) => {
     const [title, text] = FIGURES[name];
     const [inA, inB] = [a.figures[name], b.figures[name]];
     if (inA === null && inB === null) return [];
+    // Amounts in two currencies have no difference.
+    if (name === "fees" && differInCurrency({ a, b }))
+      return [[title, `${text(inA)} ${a.currency}`, `${text(inB)} ${b.currency}`, ""]];
     const difference = inA === null || inB === null || inA === inB ? "" : signed(text(inB - inA));
     return [[title, text(inA), text(inB), difference]];
   });
@@ -84,7 +103,8 @@ function memberRows(comparison: RunComparison): string[][] {
     const [inA, inB] = [comparison.a, comparison.b].map(
       ({ members }) => members?.find((each) => each.name === name)?.profit,
     );
-    const difference = inA === undefined || inB === undefined || inA === inB ? "" : profitText(inB - inA);
+    const hasDifference = inA !== undefined && inB !== undefined && inA !== inB && !differInCurrency(comparison);
+    const difference = hasDifference ? profitText(inB - inA) : "";
     return [`Profit of ${name}`, profitText(inA), profitText(inB), difference];
   });
 }

@@ -9,17 +9,18 @@
 //   GET  /api/settings?run=FOLDER     an `OptionChange` for each setting or file in which it differs from this run
 //   GET  /api/result                  the run's result.json; with `?run=FOLDER`, that of another
 //   GET  /api/summary?desk=NAME       the `RunResult` of a finished run; only a paper run has one for each desk
-//   GET  /report                      likewise its report.html; with `desk=NAME`, that of a paper desk if there is one
+//   GET  /report                      leads to its report.html; with `desk=NAME`, to that of a paper desk if there is one
+//   GET  /report/run=FOLDER/PATH      a report.html within a run, whose encoded folder is empty for the server's own
 //   GET  /api/trades?desk=NAME        a `TradeList`; the fields of a `TradeQuery` choose another page
 //   GET  /api/trade?desk=NAME&key=K   one of them as a `ShownTrade`; it takes the fields of a `TradeChoice` and its fill too
 //   GET  /api/chart?agent=A&market=M  the `StrategyChart` of an agent that has `charts`; with `&timeNs=T`, as it was then
 //   GET  /api/list                    without a run: a `ListedRun` for each of the project's
-//   GET  /api/curve?run=FOLDER        the returns of one of them, as pairs of Unix milliseconds and a fraction
+//   GET  /api/curve?run=FOLDER        the returns of a listed run, of this one or of another, as pairs of Unix milliseconds and a fraction
 //   GET  /api/differences?a=FOLDER&b=FOLDER   the `ComparisonTables` of two of them
 //   POST /api/open?run=FOLDER         with the token: serves that run, and returns `{ "url": … }`
 //   POST /api/commands                a `Command` as JSON with `Authorization: Bearer TOKEN`; returns a `CommandStatus`
 //
-// Any failure is `{ "error": "why" }` with a status of 400 or above.
+// Any failure is `{ "error": "why" }` with a status of 400 or above, or a page for a request that accepts HTML.
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import type { KindLabel } from "../kinds/kind-name.ts";
@@ -39,6 +40,8 @@ export interface ListedRun {
   readonly figures: Readonly<Partial<Record<"totalReturn" | "sharpe" | "maxDrawdown" | "trades", number>>>;
   readonly opens: "dashboard" | "report" | null;
   readonly isRunning: boolean;
+  /** Whether its files say that its prices are made up. */
+  readonly isMadeUp: boolean;
   readonly problem: string | null;
 }
 

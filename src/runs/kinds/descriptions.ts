@@ -15,6 +15,8 @@ export interface RunDescription {
   /** Given where the files say more than the kind does: whether desks traded on paper or live. */
   readonly label?: KindLabel;
   readonly problem?: string | undefined;
+  /** The sentence on made-up prices, if it has such. */
+  readonly madeUp?: string | undefined;
   /** The command that made it. */
   readonly command?: string;
 }
@@ -23,19 +25,31 @@ const UNFINISHED = "it has no result: it was cut off, or is still going";
 
 // Only what is shown, so that the files of all versions fit.
 const values = z.record(z.string(), z.unknown()).default({});
-const RESULT = z.object({ performance: values, failure: z.string().optional(), rivals: z.object({}).optional() });
-const CHECKED = z.object({ performance: values, unfinishedChecks: z.array(z.string()).optional() });
+const sentence = z.string().optional();
+const RESULT = z.object({
+  madeUp: sentence,
+  performance: values,
+  failure: z.string().optional(),
+  rivals: z.object({}).optional(),
+});
+const CHECKED = z.object({
+  performance: values,
+  unfinishedChecks: z.array(z.string()).optional(),
+  summary: z.object({ madeUp: sentence }).optional().catch(undefined),
+});
 const BACKTEST = z.object({
   data: z.array(z.object({ name: z.string() })),
   settings: z.object({ parameters: values }),
 });
 const SWEEP = z.object({
+  madeUp: sentence,
   runs: z.number(),
   best: z.object({ parameters: values, performance: values }),
   withDefaultLimits: z.object({ performance: values }).optional(),
 });
 const figure = z.number().nullish();
 const WALK_FORWARD = z.object({
+  madeUp: sentence,
   runs: z.number(),
   walkForward: z.object({
     totalReturn: figure,
@@ -47,6 +61,7 @@ const WALK_FORWARD = z.object({
 });
 const MANIFEST = z.object({ scenario: z.object({ seed: z.number() }) });
 const SUMMARY = z.object({
+  madeUp: sentence,
   name: z.string(),
   profit: z.string(),
   asset: z.string(),
@@ -54,6 +69,7 @@ const SUMMARY = z.object({
   mode: z.enum(["paper", "live"]).optional(),
 });
 const CANDLE_STRESS = z.object({
+  madeUp: sentence,
   command: z.string(),
   worst: z.object({ cause: z.string(), share: z.number() }).nullable(),
 });
@@ -61,7 +77,11 @@ const TWIN_STRESS = z.object({ command: z.string(), strategy: z.string(), market
 const STUDY = z.object({ command: z.string(), question: z.string() });
 const SCENARIO_SWEEP = z.object({ command: z.string(), scenario: z.string(), varied: z.array(z.string()) });
 const CONTEST = z.object({ ranking: z.array(z.object({ name: z.string() })) });
-const SEARCH = z.object({ trials: z.array(z.unknown()), verdict: z.object({ sentence: z.string() }).optional() });
+const SEARCH = z.object({
+  madeUp: sentence,
+  trials: z.array(z.unknown()),
+  verdict: z.object({ sentence: z.string() }).optional(),
+});
 
 export function describeBacktest(folder: string): RunDescription {
   const { data, settings } = readRunJson(folder, BACKTEST_FILE, BACKTEST);
@@ -69,27 +89,32 @@ export function describeBacktest(folder: string): RunDescription {
   const stored = hasFile(folder, "performance.json") ? readRunJson(folder, "performance.json", CHECKED) : undefined;
   const unfinished = stored?.unfinishedChecks?.join(", ");
   const problem = unfinished && `it was interrupted, or is still being checked: no result yet for ${unfinished}`;
-  return { detail: words.join(" "), performance: stored?.performance ?? {}, problem };
+  return { detail: words.join(" "), performance: stored?.performance ?? {}, problem, madeUp: stored?.summary?.madeUp };
 }
 
 export function describeSweep(folder: string): RunDescription {
-  const { runs, best, withDefaultLimits } = readRunJson(folder, "sweep.json", SWEEP);
+  const { runs, best, withDefaultLimits, madeUp } = readRunJson(folder, "sweep.json", SWEEP);
   return {
     detail: `best of ${runs} runs: ${pairs(best.parameters).join(" ")}`,
     performance: best.performance,
     limited: withDefaultLimits?.performance,
+    madeUp,
   };
 }
 
 export function describeWalkForward(folder: string): RunDescription {
-  const { runs, walkForward } = readRunJson(folder, "sweep.json", WALK_FORWARD);
+  const { runs, walkForward, madeUp } = readRunJson(folder, "sweep.json", WALK_FORWARD);
   const { folds, ...performance } = walkForward;
-  return { detail: `out of sample, in ${plural(folds.length, "window")} that chose among ${runs} runs`, performance };
+  return {
+    detail: `out of sample, in ${plural(folds.length, "window")} that chose among ${runs} runs`,
+    performance,
+    madeUp,
+  };
 }
 
 export function describeCandleStress(folder: string): RunDescription {
-  const { command, worst } = readRunJson(folder, "stress.json", CANDLE_STRESS);
-  return { command, detail: worst === null ? "" : `worst loss ${percentText(-worst.share)}: ${worst.cause}` };
+  const { command, worst, madeUp } = readRunJson(folder, "stress.json", CANDLE_STRESS);
+  return { command, madeUp, detail: worst === null ? "" : `worst loss ${percentText(-worst.share)}: ${worst.cause}` };
 }
 
 export function describeTwinStress(folder: string): RunDescription {
@@ -114,8 +139,8 @@ export function describeContest(folder: string): RunDescription {
 }
 
 export function describeResearch(folder: string): RunDescription {
-  const { trials, verdict } = readRunJson(folder, "search.json", SEARCH);
-  return { detail: verdict?.sentence ?? `not finished, after ${plural(trials.length, "trial")}` };
+  const { trials, verdict, madeUp } = readRunJson(folder, "search.json", SEARCH);
+  return { madeUp, detail: verdict?.sentence ?? `not finished, after ${plural(trials.length, "trial")}` };
 }
 
 export function describeSimulation(folder: string): RunDescription {
@@ -123,9 +148,9 @@ export function describeSimulation(folder: string): RunDescription {
   if (deskSummaries(folder).length > 0) return describeDesks(folder);
   const detail = `seed ${readRunJson(folder, "manifest.json", MANIFEST).scenario.seed}`;
   if (!hasFile(folder, "result.json")) return { detail, problem: UNFINISHED };
-  const { performance, failure, rivals } = readRunJson(folder, "result.json", RESULT);
+  const { performance, failure, rivals, madeUp } = readRunJson(folder, "result.json", RESULT);
   const problem = hasFile(folder, "journal.tsj") ? failure : "journal.tsj is missing";
-  return { detail, performance: rivals === undefined ? performance : {}, problem };
+  return { detail, performance: rivals === undefined ? performance : {}, problem, madeUp };
 }
 
 export function describeDesks(folder: string): RunDescription {
@@ -140,6 +165,7 @@ export function describeDesks(folder: string): RunDescription {
   return {
     label: desks[0].mode ?? (hasFile(folder, "desks") ? "paper" : "live"),
     detail: profits.join(", ") + remark,
+    madeUp: desks.find((desk) => desk.madeUp !== undefined)?.madeUp,
     performance: desks.length === 1 ? storedPerformance(join(folder, dirname(files[0]))) : {},
   };
 }

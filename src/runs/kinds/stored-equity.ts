@@ -5,7 +5,10 @@ import { UserError } from "../../core/errors.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import { hasFile, readRunJson, regularFile } from "./run-files.ts";
 
-type EquityRow = Record<"timeMs" | "gain" | "drawdown", number>;
+interface EquityRow extends Record<"timeMs" | "gain" | "drawdown", number> {
+  /** Left out where only returns were stored. */
+  readonly equity?: number;
+}
 
 const FOLD = z.object({ fromMs: z.number(), toMs: z.number(), totalReturn: z.number() });
 const SWEEP = z.object({ walkForward: z.object({ folds: z.array(FOLD) }).nullish() });
@@ -28,7 +31,7 @@ export async function equityOf(folder: string): Promise<EquityRow[]> {
     rows.push([Date.parse(time), Number(equity), Number(drawdown)]);
     if (rows[rows.length - 1].some(Number.isNaN)) throw new UserError(`${file} is damaged in line ${rows.length + 1}`);
   }
-  return rows.map(([timeMs, equity, drawdown]) => ({ timeMs, gain: equity / rows[0][1] - 1, drawdown }));
+  return rows.map(([timeMs, equity, drawdown]) => ({ timeMs, equity, gain: equity / rows[0][1] - 1, drawdown }));
 }
 
 /** Up to 0.4.0, a walk-forward test stored only the return of each window. */

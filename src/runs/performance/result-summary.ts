@@ -17,6 +17,8 @@ export interface ResultSummary {
   /** Such as "dip on BTCUSDT, 1h bars". */
   readonly title: string;
   readonly period: string;
+  /** The currency in which the account counts, such as USDT. Releases up to 0.4.0 did not store it. */
+  readonly currency?: string;
   /** Labels that must be shown, such as "scripted stand-in". */
   readonly stamps: readonly string[];
   readonly verdict: Verdict;
@@ -51,6 +53,7 @@ export function summaryOf(results: Results): ResultSummary {
     ...(record.madeUp !== undefined && { madeUp: record.madeUp }),
     title: `${record.name} on ${record.market ?? record.instrument}`,
     period: new ReportClock(record).period,
+    currency: record.currency,
     stamps: record.stamps ?? [],
     verdict,
     figures: headlineFigures({ ...results, record }),
