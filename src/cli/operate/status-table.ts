@@ -42,10 +42,14 @@ export function statusTable(desk: DeskSummary): string {
 }
 
 /** An amount of the desk's asset, in cents. */
-export function amountText(amount: string | number, { asset }: Pick<DeskSummary, "asset">): string {
+export function amountText(amount: string | number, desk: Pick<DeskSummary, "asset">): string {
   if (Number.isNaN(Number(amount))) return String(amount);
-  const text = Number(amount).toFixed(DEAR_COINS.test(asset) ? 6 : 2);
+  const text = Number(amount).toFixed(amountDecimals(desk));
   return grouped(Number(text) === 0 ? text.replace("-", "") : text);
+}
+
+export function amountDecimals({ asset }: Pick<DeskSummary, "asset">): number {
+  return DEAR_COINS.test(asset) ? 6 : 2;
 }
 
 /** A strategy's row, and below it those of the agents that have names of their own. */

@@ -14,11 +14,14 @@ import { ageText } from "../../trading/own-data/series-watch.ts";
 import { marketName } from "../../agents/market-name.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import { shownName, withShownNames } from "../../runs/summary/shown-names.ts";
-import { amountText, statusTable } from "./status-table.ts";
+import { amountDecimals, amountText, statusTable } from "./status-table.ts";
+import { decidedOrderText } from "../../live/desk/latest-orders.ts";
+import { roundedProfit } from "../../runs/summary/desk-profit.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
 const BLOCKS_SHOWN = 10;
+const ORDERS_SHOWN = 3;
 
 /** How a running desk stands, for people. @param desk its folder, if commands must name it */
 export function statusText(status: DeskStatus, desk?: string): string {
@@ -39,7 +42,8 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ],
     ["accounts compared", grouped(String(status.reconciliations))],
     ["mismatches", countsText(status.mismatches)],
-    ["alarms", countsText(status.alarms)],
+    // These are about orders. Beside active alerts, "none" would read as if all were well.
+    ...(Object.keys(status.alarms).length === 0 ? [] : [["order alarms", countsText(status.alarms)]]),
     ...pairRows(status),
     ...busRows(status),
     ...ownDataRows(status),
@@ -49,7 +53,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
   const held = positionLines(status).map((line) => `  ${line}`);
   const text = [
     `${styled("bold", `Desk ${status.title ?? name}`)}  ${tradingText({ ...status, blocks })}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
-    `${styled("bold", amountText(profit, status))} ${asset}`,
+    `${styled("bold", amountText(profit, status))} ${asset}${partsText(status)}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...blockLines(blocks, desk),
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
@@ -62,9 +66,24 @@ export function statusText(status: DeskStatus, desk?: string): string {
     statusTable(status),
     "",
     ...(held.length === 0 ? [] : [...held, ""]),
+    ...latestOrderLines(status),
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),
   ].join("\n");
   return withShownNames(text, status);
+}
+
+function partsText(status: DeskStatus): string {
+  if (status.profitParts === undefined || Number.isNaN(Number(status.profit))) return "";
+  const { realized, unrealized } = roundedProfit(status.profitParts, amountDecimals(status));
+  return `: realized ${amountText(realized, status)} after costs, open ${amountText(unrealized, status)}`;
+}
+
+function latestOrderLines(status: DeskStatus): string[] {
+  const lines = (status.latestOrders ?? []).slice(-ORDERS_SHOWN).map((order) => {
+    const age = formatDuration(Math.max(0, Math.floor((status.nowNs - order.timeNs) / NS_PER_SECOND)) * NS_PER_SECOND);
+    return `    ${decidedOrderText({ ...order, agent: shownName(status, order.agent) })}; ${age} ago`;
+  });
+  return lines.length === 0 ? [] : ["  latest orders", ...lines, ""];
 }
 
 /** What each agent holds and has ordered, with its exits. */

@@ -5,7 +5,7 @@ import { errorText, UserError } from "../../core/errors.ts";
 import { areAlike, nextToRelease } from "../../desk/monitor/kill-sources.ts";
 import type { WrittenTape } from "../../backtest/parity/session-tape.ts";
 import type { Update } from "../../runs/dashboard/protocol.ts";
-import { filterHistory, reduce } from "../../runs/dashboard/reduce.ts";
+import { filterHistory, joined, reduce } from "../../runs/dashboard/reduce.ts";
 import type { DashboardState, DeskView, KillView, Row, RunStatus } from "../../runs/dashboard/state.ts";
 import type { ControlRequest } from "../../live/control/control-requests.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
@@ -18,7 +18,7 @@ import type { Action, ControlCommand, DashboardSource } from "../source.ts";
 import { SessionTrades } from "../trades/session-trades.ts";
 import type { DeskCharts } from "./desk-charts.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
-import { earlierStarts, joined } from "./earlier-starts.ts";
+import { earlierStarts } from "./earlier-starts.ts";
 
 const BY = "dashboard";
 const PATIENCE_MS = 2_000;
@@ -36,7 +36,6 @@ export class DeskSource implements DashboardSource {
   readonly archive: RunArchive | undefined;
   trades: SessionTrades | undefined;
   charts: DeskCharts | undefined;
-  #earlierFills: ReadonlyMap<string, number> = new Map();
   #problems: string[] = [];
   readonly #folder: DeskFolder;
   readonly #ask: () => void;
@@ -62,18 +61,15 @@ export class DeskSource implements DashboardSource {
   async recall(results: DeskResultsPlace): Promise<void> {
     this.trades = new SessionTrades(results.folder);
     try {
-      const {
-        history: { bars, points, fills },
-        fills: counts,
-      } = await earlierStarts(results, this.#state);
+      const { bars, points, fills, decisions } = await earlierStarts(results, this.#state);
       const { history } = this.#state;
       const all = {
         bars: joined(bars, history.bars),
         points: joined(points, history.points),
         fills: joined(fills, history.fills),
+        decisions: joined(decisions, history.decisions),
       };
       this.#state = { ...this.#state, history: { ...history, ...all } };
-      this.#earlierFills = counts;
     } catch (error) {
       this.#problems = [`The desk’s earlier starts cannot be shown: ${errorText(error)}`];
     }
@@ -118,14 +114,9 @@ export class DeskSource implements DashboardSource {
 
   update(present: RunStatus, after?: number): Update {
     setTimeout(this.#ask, WATCHED_MS);
-    const { sequence, history } = this.#state;
-    const agents = this.#state.now.agents.map((agent) => ({
-      ...agent,
-      fills: (agent.fills ?? 0) + (this.#earlierFills.get(agent.name) ?? 0),
-    }));
-    const now = { ...this.#state.now, agents };
+    const { sequence, now, history } = this.#state;
     const status = { ...present, sentMs: this.#state.status.sentMs };
-    if (after === undefined || after > sequence) return { kind: "snapshot", ...this.#state, now, status };
+    if (after === undefined || after > sequence) return { kind: "snapshot", ...this.#state, status };
     const changed = filterHistory(history, (row) => (this.#changedAt.get(row) ?? 0) > after);
     return { kind: "changes", after, sequence, status, now, history: changed };
   }

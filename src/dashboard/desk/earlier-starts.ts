@@ -1,5 +1,11 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { parseClientOrderId } from "../../desk/execution/client-order-id.ts";
+import { decisionListener } from "../../runs/dashboard/decision-rows.ts";
+import { belowZero } from "../../runs/dashboard/reduce.ts";
+import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
 import { HistoryTables } from "../../runs/dashboard/history-tables.ts";
-import type { DashboardState, History, Row } from "../../runs/dashboard/state.ts";
+import type { DashboardState, History, IntentRow } from "../../runs/dashboard/state.ts";
 import type { EquityRow, FillRow } from "../../runs/summary/session-results.ts";
 import { resultRows, sampledEquity } from "../trades/result-rows.ts";
 
@@ -8,12 +14,8 @@ export interface DeskResultsPlace {
   readonly epoch: number;
 }
 
-export interface EarlierStarts {
-  /** With ids that end at -1, so that the rows of this start follow them. */
-  readonly history: Pick<History, "bars" | "points" | "fills">;
-  /** By agent. */
-  readonly fills: ReadonlyMap<string, number>;
-}
+/** With ids that end at -1, so that the rows of this start follow them. */
+export type EarlierStarts = Pick<History, "bars" | "points" | "fills" | "decisions">;
 
 /** What a desk's results know of the time before this start. Candles are made of the quotes of its valuations. */
 export async function earlierStarts(
@@ -42,17 +44,19 @@ export async function earlierStarts(
       );
     });
   const changes = points.map(() => run.markets.map(() => 0));
-  const fills = new Map<string, number>();
+  const intentOf = intentFinder(desk.name, history.intents);
   for (const file of ["fills", "transfers"] as const)
     for await (const { agent, side, timeNs, ...row } of resultRows<FillRow>(folder, file)) {
       if (row.epoch >= epoch) break;
-      if (file === "fills") fills.set(agent, row.number);
       const market = run.markets.findIndex(({ venue, symbol }) => venue === row.venue && symbol === row.symbol);
       if (market < 0) continue;
       const { tick, lot } = run.markets[market];
       const [priceTicks, lots] = [Number(row.price) / Number(tick), Number(row.qty) / Number(lot)].map(Math.round);
       if (file === "fills")
-        tables.fills.add({ desk: desk.name, agent, market, side, priceTicks, lots, intent: null }, timeNs);
+        tables.fills.add(
+          { desk: desk.name, agent, market, side, priceTicks, lots, intent: intentOf(row.clientOrderId, timeNs) },
+          timeNs,
+        );
       const at = points.findIndex((point) => point.timeNs >= timeNs);
       if (at >= 0) changes[at][market] += side === "buy" ? lots : -lots;
       if (at >= 0 && file === "fills") points[at][`${side}s`]++;
@@ -61,18 +65,29 @@ export async function earlierStarts(
     point.positionLots = [
       changes[at].map((lots, market) => lots + (at === 0 ? 0 : points[at - 1].positionLots[0][market])),
     ];
+  const steps = join(folder, DECISIONS_FILE);
+  const startNs = history.decisions.at(0)?.timeNs ?? now.timeNs;
+  const addStep = decisionListener(desk.name, tables);
+  if (existsSync(steps))
+    await readSteps(steps, (step) => {
+      clock.nowNs = step.atNs;
+      if (step.atNs < startNs) addStep(step);
+    });
   const rows = tables.since(0);
   return {
-    history: { bars: belowZero(rows.bars), points: belowZero(rows.points), fills: belowZero(rows.fills) },
-    fills,
+    bars: belowZero(rows.bars),
+    points: belowZero(rows.points),
+    fills: belowZero(rows.fills),
+    decisions: belowZero(rows.decisions),
   };
 }
 
-/** Puts the earlier rows before those of a table, unless that has lost its first ones already. */
-export function joined<T extends Row>(earlier: readonly T[], rows: readonly T[]): readonly T[] {
-  return (rows.at(0)?.id ?? 0) === 0 ? [...earlier, ...rows] : rows;
-}
-
-function belowZero<T extends Row>(rows: readonly T[]): T[] {
-  return rows.map((row, at) => ({ ...row, id: at - rows.length }));
+/** Finds the id of a fill's order among the rows of earlier starts. An order that was replaced has several rows. */
+function intentFinder(desk: string, intents: readonly IntentRow[]): (id: string, timeNs: number) => number | null {
+  const filled = intents.filter(({ id, order, filledLots }) => id < 0 && order !== undefined && filledLots > 0);
+  const byOrder = Map.groupBy(filled, ({ order }) => order);
+  return (clientOrderId, timeNs) => {
+    const rows = byOrder.get(parseClientOrderId(desk, clientOrderId)?.order) ?? [];
+    return (rows.findLast((row) => row.timeNs <= timeNs) ?? rows.at(0))?.id ?? null;
+  };
 }

@@ -114,8 +114,7 @@ test("trades, their stops, the curve and the deck's history span a crash that to
 
   const kernel = { events: 0, nowNs: trades[0].exitMs * 1e6 };
   const feed = new DashboardFeed({ scenario: rig.scenario, kernel, desks: [rig.desk], mode: "LIVE" });
-  const { history, fills } = await earlierStarts({ folder, epoch: 2 }, reduce(undefined, feed.update({} as RunStatus)));
-  expect(fills.get("a-1")).toBe(3);
+  const history = await earlierStarts({ folder, epoch: 2 }, reduce(undefined, feed.update({} as RunStatus)));
   expect(history.fills.map(({ id, side }) => `${id} ${side}`)).toEqual(["-3 buy", "-2 sell", "-1 buy"]);
   expect(Math.max(...history.bars.map(({ high }) => high))).toBeCloseTo(305_100, -2);
 });

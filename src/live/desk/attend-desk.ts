@@ -42,9 +42,7 @@ export interface AttendOptions {
   /** Ends the desk: it sends nothing new, cancels what rests, and stops when that is gone. */
   readonly signal: AbortSignal;
   /** What the status shows beyond the desk's own knowledge. */
-  readonly about?: () => Pick<DeskStatus, "title" | "chatProblems">;
-  /** Counts an agent's fills over all starts, which the desk itself does not. */
-  readonly fillsOf?: ((agent: string) => number) | undefined;
+  readonly about?: () => Pick<DeskStatus, "title" | "chatProblems" | "aiTraders" | "latestOrders">;
   readonly log: (text: string) => void;
 }
 
@@ -53,10 +51,7 @@ export interface AttendOptions {
  * on the socket in its folder.
  * @throws {UserError} when a venue will not have the desk any more
  */
-export async function attendDesk(
-  desk: DeskProcess,
-  { folder, signal, log, about, fillsOf }: AttendOptions,
-): Promise<RunEnd> {
+export async function attendDesk(desk: DeskProcess, { folder, signal, log, about }: AttendOptions): Promise<RunEnd> {
   const { standalone, life } = desk;
   const operate = (operation: Int32Array): void => desk.hand(standalone.actor, operation);
   const latch = new KillLatch(folder);
@@ -76,7 +71,6 @@ export async function attendDesk(
     return {
       ...found,
       ...about?.(),
-      agents: found.agents.map((agent) => ({ ...agent, fills: fillsOf?.(agent.name) ?? agent.fills })),
       holdings: found.holdings.map((holding) => ({ ...holding, isPaper })),
       kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })),
     };

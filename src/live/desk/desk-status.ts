@@ -21,6 +21,8 @@ import { lossBase, lossLimit } from "../../desk/risk/loss-limit.ts";
 import type { SeriesStanding } from "../../trading/own-data/series-watch.ts";
 import { type HedgeStatus, hedgesOf } from "./hedges-status.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
+import { type DeskProfit, deskProfitOf } from "../../runs/summary/desk-profit.ts";
+import type { DecidedOrder } from "./latest-orders.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -50,6 +52,9 @@ export interface DeskStatus extends DeskSummary {
   }[];
   /** `working` leaves out the `stops` that rest at exchanges, which desks of release 0.3.0 and before do not count. */
   readonly orders: { readonly working: number; readonly stops?: number; readonly unknown: readonly string[] };
+  /** The parts of `profit`. Desks of release 0.4.0 and before do not tell them, nor their latest orders. */
+  readonly profitParts?: DeskProfit;
+  readonly latestOrders?: readonly DecidedOrder[];
   readonly holdings: readonly HoldingStatus[];
   readonly waiting: readonly WaitingStatus[];
   /** Desks of release 0.2.0 and before do not tell them. */
@@ -124,6 +129,7 @@ export function statusOf(
       ...(each.alert === "agentFailed" ? withoutSecretFields(each) : each),
       isFading: desk.monitor.alerts.isFading(each.alert, each.subject),
     })),
+    profitParts: deskProfitOf(desk, (units) => amountOf(desk, units)),
     pid: COMMAND_PID,
     ...about,
     positions: listing.markets.map(({ number, venue, listed }) => ({
@@ -177,11 +183,14 @@ export function statusOf(
   };
 }
 
-function peaksOf({ path }: Desk): readonly PeakStatus[] {
-  const { desk } = path.risk;
-  const { decimals } = desk.listing.assets.assets[desk.valuation.reportingAsset];
-  const text = (units: number): string =>
-    Number.isFinite(units) ? unitsText(BigInt(Math.round(units)), decimals) : "unknown";
+function amountOf({ options: { listing, reportingAsset } }: Desk, units: number): string {
+  const { decimals } = listing.assets.assets[reportingAsset];
+  return Number.isFinite(units) ? unitsText(BigInt(Math.round(units)), decimals) : "unknown";
+}
+
+function peaksOf(whole: Desk): readonly PeakStatus[] {
+  const { desk } = whole.path.risk;
+  const text = (units: number): string => amountOf(whole, units);
   const limited = desk.scopes.all.filter((scope) => lossLimit(desk, scope, "drawdown") !== undefined);
   return (limited.length > 0 ? limited : [desk.scopes.portfolio]).map((scope) => {
     const peakUnits = lossBase(desk, scope, "drawdown");

@@ -107,6 +107,11 @@ export class DeskResults implements DeskObserver {
         );
       this.#earlier = earlier;
       this.#recover();
+      const names = desk.roster.agents;
+      desk.record.goOnFrom({
+        agents: names.map((name) => earlier?.agents.find((agent) => agent.name === name)),
+        fillsOf: (agent) => this.#fillCounts.get(names[agent]) ?? 0,
+      });
       // Building the summary also shows whether the earlier one is usable.
       const summary = this.#summary();
       this.#flush(earlier === undefined ? summary : { ...earlier, epochs: summary.epochs, hasEnded: false });
@@ -163,9 +168,10 @@ export class DeskResults implements DeskObserver {
     this.#thinning = this.#thinning.then(() => this.#thin());
   }
 
-  /** How many fills an agent has had, over all starts. */
-  fillsOf(agent: string): number {
-    return this.#fillCounts.get(agent) ?? 0;
+  /** What the desk's AI traders and advisers have decided and cost, over all starts. */
+  get aiTotals(): Pick<SessionSummary, "aiTraders"> {
+    const { aiTraders } = this.#summary();
+    return aiTraders === undefined ? {} : { aiTraders };
   }
 
   /** Settles when the equity curve is not being thinned. */
@@ -241,7 +247,6 @@ export class DeskResults implements DeskObserver {
     return {
       ...all,
       ...(fundingWarnings.length > 0 && { fundingWarnings }),
-      agents: all.agents.map((agent) => ({ ...agent, fills: this.#fillCounts.get(agent.name) ?? 0 })),
       market: this.#options.market,
       timeNs: this.#desk.acting.nowNs,
       epochs: (this.#earlier?.epochs ?? 0) + 1,

@@ -5,7 +5,7 @@ import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { SIDE_NAMES } from "../../model/side.ts";
+import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { watchFills } from "../events/desk-fills.ts";
 import { decisionListener } from "./decision-rows.ts";
@@ -13,6 +13,7 @@ import type { HistoryTables } from "./history-tables.ts";
 import { PackedIntents } from "./packed-intents.ts";
 import type { FillRow, Row } from "./state.ts";
 import type { SwarmLog } from "./swarm-log.ts";
+import { exitReasonOf } from "../../trading/agents/fill-details.ts";
 
 /** Turns a desk's intents, fills and AI decisions into rows. */
 export class DeskRows implements DeskObserver {
@@ -71,11 +72,19 @@ export class DeskRows implements DeskObserver {
     this.#close(this.#waiting, number, lots === 0 ? "sent" : reason === "expired" ? reason : "canceled");
   }
 
+  onAccepted(order: OrderRecord): void {
+    // An order of an earlier start has its row there.
+    if (order.sentNs !== undefined) this.#rowOf(order, 0);
+  }
+
   onFill(fill: VenueFill, order: OrderRecord | undefined, { kind }: FillOutcome): void {
-    const id = order && this.#working.get(order.plan.number);
-    if (id === undefined || kind !== "booked") return;
+    if (order === undefined || kind !== "booked") return;
+    const id = this.#rowOf(order, (fill.side === Side.buy ? 1 : -1) * fill.qtyLots);
+    if (id === undefined) return;
     this.#filled = id;
     this.#intents.addFill(id, fill.qtyLots);
+    // A stop that rests together with its take-profit may fill as either.
+    if (order.plan.stop !== undefined) this.#intents.setAsker(id, exitReasonOf(fill, order.plan, false) ?? "stop");
   }
 
   onReplaced({ plan: { number } }: OrderRecord, outcome: ReplaceOutcome): void {
@@ -87,9 +96,20 @@ export class DeskRows implements DeskObserver {
     this.#working.set(number, next);
   }
 
-  onFinal({ plan, status }: OrderRecord): void {
+  onFinal(order: OrderRecord): void {
+    const { plan, status, sentNs } = order;
+    if (sentNs !== undefined && !this.#working.has(plan.number))
+      this.#working.set(plan.number, this.#intents.addSent(order, 0));
     this.#close(this.#working, plan.number, status);
     if (this.#replacing.size > 0) this.#close(this.#replacing, plan.number, "rejected");
+  }
+
+  /** The desk sends some orders without a decision that observers hear of. They get their row when the venue answers. */
+  #rowOf(order: OrderRecord, bookedLots: number): number | undefined {
+    const { number } = order.plan;
+    if (order.closedNs === Infinity && !this.#working.has(number))
+      this.#working.set(number, this.#intents.addSent(order, bookedLots));
+    return this.#working.get(number);
   }
 
   #close(ids: Map<number, number>, order: number, status: string): void {

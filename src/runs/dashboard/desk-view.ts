@@ -25,6 +25,9 @@ import type {
 import { protectionOf } from "../../desk/contingent/protection.ts";
 import { isBeingClosed } from "../../trading/close-position.ts";
 import { summarizeMembers } from "../summary/swarm-summary.ts";
+import { sum } from "../../core/statistics/descriptive.ts";
+import { addedCounts } from "../../trading/desk-record.ts";
+import { deskProfitOf } from "../summary/desk-profit.ts";
 
 export const BOOK_LEVELS = 10;
 
@@ -43,14 +46,12 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
     const state = desk.strategies.switches.stateOf(strategy);
     return { name, state, profit: valued(standing?.profitUnits ?? 0), fills: standing?.score.fills ?? 0 };
   });
-  const denials: Record<string, number> = {};
-  for (const counts of desk.record.denials)
-    for (const [reason, count] of counts) denials[reason] = (denials[reason] ?? 0) + count;
   return {
     name: desk.name,
     asset: assetOf(desk).code,
     equity: valued(point.equity),
     dayProfit: valued(point.equity - point.dayStart),
+    profit: deskProfitOf(desk, valued),
     drawdown: valued(point.peak - point.equity),
     grossExposure: valued(grossUnits),
     netExposure: valued(netUnits),
@@ -65,7 +66,7 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
     closes: desk.record.closes,
     orders: [...sentOrderViews(desk), ...waitingOrderViews(desk)],
     limits: limitViews(path.risk.desk),
-    denials,
+    denials: addedCounts(...roster.agents.map((_, agent) => desk.record.countsOf(agent).denied)),
     strategies: withHolds(strategies, desk, blocks),
     ...(members && { members: withHolds(members, desk, blocks) }),
     ...(forecasts.length > 0 && { forecasts }),
@@ -102,6 +103,7 @@ export function deskAgents(desk: Desk, failed: ReadonlySet<string>, nowNs: numbe
   return roster.agents.flatMap((name, agent) => {
     const strategy = roster.strategies[roster.strategyOf[agent]];
     if (strategy === undefined) return [];
+    const { fills, denied } = record.countsOf(agent);
     return {
       name,
       desk: desk.name,
@@ -110,8 +112,8 @@ export function deskAgents(desk: Desk, failed: ReadonlySet<string>, nowNs: numbe
       isAi: deciders.has(name),
       profit: moneyOf(desk, desk.equity.profitOf(agent)),
       positionLots: path.portfolio.subAccounts[agent].positions.map(({ lots }) => lots),
-      fills: record.fills[agent],
-      denied: [...record.denials[agent].values()].reduce((sum, count) => sum + count, 0),
+      fills,
+      denied: sum(Object.values(denied)),
       state: failed.has(name) ? "failed" : agentState(desk, agent, blocks),
     };
   });
@@ -209,7 +211,6 @@ function positionView(desk: Desk, { market, nowNs }: { market: number; nowNs: nu
     ...(lots !== 0 && exitTicks !== 0 && { exitTicks }),
     unrealized:
       lots !== 0 && exitTicks === 0 ? null : unitsText(position.unrealizedUnits("average", exitTicks), decimals),
-    realized: unitsText(position.realizedUnits("average"), decimals),
     quoteAgeNs: Number.isFinite(updatedNs) ? Math.max(0, nowNs - updatedNs) : null,
   };
 }

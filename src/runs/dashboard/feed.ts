@@ -15,9 +15,9 @@ import { twinStresses } from "../summary/twin-stresses.ts";
 import { Marks } from "./marks.ts";
 import { networkAndLedger } from "./network-view.ts";
 import type { Update } from "./protocol.ts";
-import { ROWS_MAX } from "./reduce.ts";
+import { joined, ROWS_MAX } from "./reduce.ts";
 import { runInfo } from "./run-info.ts";
-import type { AgentView, FillRow, Moment, Row, RunInfo, RunStatus } from "./state.ts";
+import type { AgentView, FillRow, IntentRow, Moment, Row, RunInfo, RunStatus } from "./state.ts";
 import { SwarmLog } from "./swarm-log.ts";
 import { RecentCharts } from "./trades/recent-charts.ts";
 import { WorldTrades } from "./trades/world-trades.ts";
@@ -54,7 +54,7 @@ export class DashboardFeed {
   readonly #tables: HistoryTables;
   readonly #marks: Marks;
   readonly #interventions: InterventionLog | undefined;
-  readonly #earlierFills = new Map<string, number>();
+  #earlierOrders: readonly IntentRow[] = [];
   #fills = { buy: 0, sell: 0 };
   #nextPointNs = 0;
   #points = 0;
@@ -84,8 +84,9 @@ export class DashboardFeed {
 
   /** Also for a restarted desk that has replaced one of the subject's. */
   watch(desk: Desk, replaced?: Desk): void {
-    for (const { name, fills } of replaced ? this.#agentsOf(replaced, new Set()) : [])
-      this.#earlierFills.set(name, fills ?? 0);
+    // A later start keeps the agents' numbers.
+    if (replaced !== undefined)
+      desk.record.goOnFrom({ agents: replaced.roster.agents.map((_, agent) => replaced.record.countsOf(agent)) });
     if (this.#world === undefined) this.#watchFeeds(desk);
     new DeskRows(desk, this.#tables, this.#swarm).attach((fill) => this.#addFill(fill));
     this.#marks.watch(desk);
@@ -97,7 +98,28 @@ export class DashboardFeed {
   update(status: RunStatus, after?: number): Update {
     const now = this.#moment();
     if (this.#world && this.#isCheckpointDue) this.checkpoints.push(now);
-    return this.#tables.update({ run: this.#run, status, now }, after);
+    const update = this.#tables.update({ run: this.#run, status, now }, after);
+    if (update.kind === "changes") return update;
+    return { ...update, history: { ...update.history, intents: joined(this.#earlierOrders, update.history.intents) } };
+  }
+
+  get run(): RunInfo {
+    return this.#run;
+  }
+
+  /** The orders that a snapshot has. */
+  get orders(): readonly IntentRow[] {
+    return joined(this.#earlierOrders, this.#tables.intents.since(0));
+  }
+
+  /** This start's orders that have changed since a sequence, and the sequence to ask with next. */
+  ordersSince(sequence: number): { readonly rows: readonly IntentRow[]; readonly sequence: number } {
+    return { rows: this.#tables.intents.since(sequence), sequence: this.#tables.sequence };
+  }
+
+  /** Takes the orders of a desk's earlier starts. Call it before the first update. */
+  recallOrders(rows: readonly IntentRow[]): void {
+    this.#earlierOrders = rows;
   }
 
   get #isCheckpointDue(): boolean {
@@ -143,8 +165,7 @@ export class DashboardFeed {
   #agentsOf(desk: Desk, failed: ReadonlySet<string>): AgentView[] {
     return deskAgents(desk, failed, this.#subject.kernel.nowNs).map((agent) => {
       const charts = this.charts.of(agent.name);
-      const fills = (agent.fills ?? 0) + (this.#earlierFills.get(agent.name) ?? 0);
-      return Object.assign(agent, { fills }, charts && { charts });
+      return Object.assign(agent, charts && { charts });
     });
   }
 

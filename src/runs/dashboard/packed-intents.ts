@@ -6,6 +6,9 @@ import { explanation } from "./explanation.ts";
 import type { HistoryTables, RowSource } from "./history-tables.ts";
 import { ROWS_MAX } from "./reduce.ts";
 import type { IntentRow } from "./state.ts";
+import type { OrderRecord } from "../../desk/model/order-record.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { askerOf, STRATEGY } from "./order-asker.ts";
 
 const CAPACITY = ROWS_MAX.intents;
 /** Where a row keeps its numbers. */
@@ -24,6 +27,7 @@ const Field = {
   allowedLots: 11,
   filledLots: 12,
   orderId: 13,
+  order: 14,
 } as const;
 const FIELDS = Object.keys(Field).length;
 
@@ -43,6 +47,7 @@ export class PackedIntents implements RowSource<IntentRow> {
   readonly #numbers = new Float64Array(CAPACITY * FIELDS);
   readonly #purposes = new Array<IntentRow["purpose"]>(CAPACITY).fill("new");
   readonly #objections = new Array<Objection | null>(CAPACITY).fill(null);
+  readonly #askers = new Array<string>(CAPACITY).fill(STRATEGY);
   readonly #heard = new Array<string | undefined>(CAPACITY).fill(undefined);
   readonly #statuses = new Array<string>(CAPACITY).fill("");
 
@@ -58,6 +63,8 @@ export class PackedIntents implements RowSource<IntentRow> {
     const place = id % CAPACITY;
     this.#numbers[place * FIELDS + Field.allowedLots] =
       outcome.kind === "denied" ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
+    if (outcome.kind !== "denied") this.#numbers[place * FIELDS + Field.order] = outcome.order.plan.number;
+    this.#askers[place] = askerOf(intent);
     this.#purposes[place] = purposeOf(intent);
     this.#objections[place] = this.#objectionIn(outcome);
     this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
@@ -70,9 +77,30 @@ export class PackedIntents implements RowSource<IntentRow> {
     const id = this.#addTerms(terms, bidTicks > 0 && askTicks > 0 ? bidTicks + askTicks : 0, undefined);
     const place = id % CAPACITY;
     this.#numbers[place * FIELDS + Field.allowedLots] = terms.qtyLots;
+    this.#askers[place] = STRATEGY;
     this.#purposes[place] = "waiting";
     this.#objections[place] = null;
     this.#statuses[place] = "waiting";
+    return id;
+  }
+
+  /**
+   * For an order that no agent has decided on in this start, such as a flatten's or a stop that rests at the venue.
+   * @param bookedLots what its fills have added to the position
+   * @returns the row's id
+   */
+  addSent({ plan, filledLots }: OrderRecord, bookedLots: number): number {
+    const { stop, part, cancelsOwn } = plan;
+    const terms = { ...plan, limitTicks: stop?.triggerTicks ?? plan.limitTicks, qtyLots: plan.qtyLots - filledLots };
+    const id = this.#addTerms(terms, plan.midHalfTicks, undefined);
+    const place = id % CAPACITY;
+    this.#numbers[place * FIELDS + Field.allowedLots] = terms.qtyLots;
+    this.#numbers[place * FIELDS + Field.order] = plan.number;
+    this.#numbers[place * FIELDS + Field.positionLots] -= bookedLots;
+    this.#askers[place] = stop === undefined ? askerOf(plan) : (part?.stopReason ?? "stop");
+    this.#purposes[place] = stop === undefined ? purposeOf({ ...plan, isExit: cancelsOwn }) : "stop";
+    this.#objections[place] = null;
+    this.#statuses[place] = "working";
     return id;
   }
 
@@ -97,12 +125,17 @@ export class PackedIntents implements RowSource<IntentRow> {
     numbers[at + Field.positionLots] = portfolio.subAccounts[intent.agent].positions[intent.market].lots;
     numbers[at + Field.filledLots] = 0;
     numbers[at + Field.orderId] = intent.label?.orderId ?? 0;
+    numbers[at + Field.order] = 0;
     this.#heard[place] = heard;
     return id;
   }
 
   addFill(id: number, lots: number): void {
     if (this.#tables.intents.touchId(id)) this.#numbers[(id % CAPACITY) * FIELDS + Field.filledLots] += lots;
+  }
+
+  setAsker(id: number, askedBy: string): void {
+    if (this.#tables.intents.touchId(id)) this.#askers[id % CAPACITY] = askedBy;
   }
 
   setStatus(id: number, status: string): void {
@@ -131,6 +164,8 @@ export class PackedIntents implements RowSource<IntentRow> {
       positionLots: numbers[at + Field.positionLots],
       isShadow: this.#path !== this.#desk.path,
       orderId: numbers[at + Field.orderId] || undefined,
+      order: numbers[at + Field.order] || undefined,
+      askedBy: this.#askers[place],
       heard: this.#heard[place],
       purpose: this.#purposes[place],
       verdict: objection?.verdict ?? "allowed",
@@ -154,8 +189,13 @@ export class PackedIntents implements RowSource<IntentRow> {
   }
 }
 
-function purposeOf({ isExit, replaces, parent }: Intent): IntentRow["purpose"] {
-  if (isExit === true) return "exit";
+function purposeOf({
+  isExit,
+  replaces,
+  parent,
+  timeInForce,
+}: Pick<Intent, "isExit" | "replaces" | "parent" | "timeInForce">): IntentRow["purpose"] {
+  if (isExit === true) return timeInForce === TimeInForce.IOC ? "close" : "exit";
   if (replaces !== undefined) return "replace";
   return parent === undefined ? "new" : "slice";
 }

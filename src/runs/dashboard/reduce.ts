@@ -36,6 +36,16 @@ export function filterHistory(history: History, isKept: (row: Row) => boolean): 
   return Object.fromEntries(tables) as History;
 }
 
+/** Numbers the rows of a desk's earlier starts so that those of this start follow them. */
+export function belowZero<T extends Row>(rows: readonly T[]): T[] {
+  return rows.map((row, at) => ({ ...row, id: at - rows.length }));
+}
+
+/** Puts the earlier rows before those of a table, unless that has lost its first ones already. */
+export function joined<T extends Row>(earlier: readonly T[], rows: readonly T[]): readonly T[] {
+  return (rows.at(0)?.id ?? 0) === 0 ? [...earlier, ...rows] : rows;
+}
+
 function merge<T extends Row>(rows: readonly T[], changed: readonly T[], max: number): readonly T[] {
   if (changed.length === 0) return rows;
   if (rows.length === 0 || changed.length === max) return changed;

@@ -11,6 +11,7 @@ import type { SwarmView } from "./swarm-state.ts";
 import type { ForecastStanding } from "../../trading/forecast-watch.ts";
 import type { Held } from "../../trading/strategy-holds.ts";
 import type { MemberSummary } from "../summary/swarm-summary.ts";
+import type { DeskProfit } from "../summary/desk-profit.ts";
 
 /** Exact decimal text, such as "-109.82". */
 export type Money = string | null;
@@ -226,6 +227,8 @@ export interface DeskView {
   readonly asset: string;
   readonly equity: Money;
   readonly dayProfit: Money;
+  /** As in `status`. A backtest on bars has it by market instead. */
+  readonly profit?: DeskProfit<Money>;
   readonly drawdown: Money;
   readonly grossExposure: Money;
   readonly netExposure: Money;
@@ -261,9 +264,10 @@ export interface PositionView {
   readonly costTicks: number | null;
   /** The bid or the ask at which an open position is valued. */
   readonly exitTicks?: number;
-  /** In the market's quote asset, before fees. */
+  /** In the market's quote asset. */
   readonly unrealized: Money;
-  readonly realized: Money;
+  /** After costs. Only a backtest on bars books those by market. */
+  readonly realized?: Money;
   readonly quoteAgeNs: number | null;
 }
 
@@ -390,14 +394,19 @@ export interface IntentRow extends Row {
   readonly orderId?: number | undefined;
   /** The message or signal that the agent was handling when it sent the order, as a sentence. */
   readonly heard?: string | undefined;
-  readonly purpose: "new" | "replace" | "exit" | "slice" | "waiting";
+  /** The desk's number of the order, if one was sent. */
+  readonly order?: number | undefined;
+  /** Only on a desk: `strategy`, the reason of an exit, or the cause for which the desk closes a position. */
+  readonly askedBy?: string;
+  /** A `close` takes the market, and its price is the worst that it accepts. The price of a `stop` is its trigger. */
+  readonly purpose: "new" | "replace" | "exit" | "close" | "stop" | "slice" | "waiting";
   readonly verdict: "allowed" | "cut" | "denied" | "rejected";
   readonly allowedLots: number;
   /** The check that cut or denied it, and what that check means. */
   readonly rule: string | null;
   readonly explanation: string | null;
   readonly filledLots: number;
-  /** `denied`, `waiting`, `sent`, `working`, `replaced`, or the order's final status. */
+  /** `denied`, `waiting`, `sent`, `working`, `replaced`, `openAtRestart`, or the order's final status. */
   readonly status: string;
 }
 

@@ -17,6 +17,7 @@ import type { EnsembleSummary } from "./ensemble-summary.ts";
 import { summarizeEnsemble } from "./ensemble-summary.ts";
 import { type LockedIn, lockedInOf } from "./locked-in.ts";
 import { type MemberSummary, summarizeMembers } from "./swarm-summary.ts";
+import type { AgentCounts } from "../../trading/desk-record.ts";
 
 /** What a desk came to. Amounts are decimal text in the asset in which it reports. */
 export interface DeskSummary extends FeedsSummary, EnsembleSummary {
@@ -90,19 +91,12 @@ export interface DeskExecutionSummary {
   readonly shortfallBps: number;
 }
 
-export interface DeskAgentSummary {
+export interface DeskAgentSummary extends AgentCounts {
   readonly name: string;
   /** What language models have taken from its profit, in the desk's asset. */
   readonly modelCost?: number;
   readonly strategy: string;
   readonly profit: string;
-  readonly intents: number;
-  readonly fills: number;
-  /** Why orders were made smaller; left out if none was. */
-  readonly cut?: Readonly<Record<string, number>>;
-  /** Why intents were denied, and how orders ended, by name. */
-  readonly denied: Readonly<Record<string, number>>;
-  readonly ended: Readonly<Record<string, number>>;
 }
 
 /** @param impactOf the part of an agent's profit that is only the desk's own impact on the price, and is left out */
@@ -129,11 +123,7 @@ export function summarizeDesk(
         strategy,
         profit: text(profitOf(agent)),
         ...(modelCost > 0 && { modelCost }),
-        intents: record.intents[agent],
-        fills: record.fills[agent],
-        denied: Object.fromEntries(record.denials[agent]),
-        ...(record.cuts[agent].size > 0 && { cut: Object.fromEntries(record.cuts[agent]) }),
-        ended: Object.fromEntries(record.ends[agent]),
+        ...record.countsOf(agent),
       },
     ];
   });

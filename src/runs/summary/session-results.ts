@@ -3,6 +3,7 @@ import type { DeskSummary } from "./desk-summary.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { FillText, ValuedFill } from "../events/desk-fills.ts";
 import type { MakerParts } from "../performance/maker/maker-parts.ts";
+import { addedCounts } from "../../trading/desk-record.ts";
 
 /** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
 export const RESULT_FILES = {
@@ -13,6 +14,7 @@ export const RESULT_FILES = {
   funding: "funding.ndjson",
   plots: "plots.ndjson",
   charts: "charts.ndjson",
+  latestOrders: "latest-orders.ndjson",
   maker: "maker.json",
 } as const;
 
@@ -80,31 +82,20 @@ export interface FundingRow extends Pick<FillRow, "timeNs" | "epoch" | "agent" |
 /** The latest alerts and executions that a summary keeps. */
 const LISTED_MAX = 1_000;
 
-/** Adds what earlier epochs counted. Profits and scores need no adding, since the journal carries them over. */
+/** Adds what earlier epochs counted. Profits and scores need no adding, since the journal carries them over, and the desk's record has the agents' counts. */
 export function continueSummary(earlier: SessionSummary, now: DeskSummary): DeskSummary {
   const alerts = earlier.alerts.map((alert) => ({ ...alert, endedNs: alert.endedNs ?? earlier.timeNs }));
   return {
     ...now,
-    agents: now.agents.map((agent) => {
-      const before = earlier.agents.find(({ name }) => name === agent.name);
-      if (before === undefined) return agent;
-      return {
-        ...agent,
-        intents: before.intents + agent.intents,
-        denied: added(before.denied, agent.denied),
-        ...(before.cut && { cut: added(before.cut, agent.cut ?? {}) }),
-        ended: added(before.ended, agent.ended),
-      };
-    }),
     ...(earlier.aiTraders && { aiTraders: continueDecisions(earlier.aiTraders, now.aiTraders ?? []) }),
     executions: [...earlier.executions, ...now.executions].slice(-LISTED_MAX),
     alerts: [...alerts, ...now.alerts].slice(-LISTED_MAX),
     reconciliations: earlier.reconciliations + now.reconciliations,
     halts: earlier.halts + now.halts,
     quarantined: earlier.quarantined + now.quarantined,
-    mismatches: added(earlier.mismatches, now.mismatches),
-    alarms: added(earlier.alarms, now.alarms),
-    notifications: added(earlier.notifications, now.notifications),
+    mismatches: addedCounts(earlier.mismatches, now.mismatches),
+    alarms: addedCounts(earlier.alarms, now.alarms),
+    notifications: addedCounts(earlier.notifications, now.notifications),
   };
 }
 
@@ -115,7 +106,7 @@ function continueDecisions(earlier: readonly DecisionTotals[], now: readonly Dec
   const byKey = new Map(earlier.map((totals) => [keyOf(totals), totals]));
   for (const totals of now) {
     const before = byKey.get(keyOf(totals));
-    const sum = { ...totals, abstentions: added(before?.abstentions ?? {}, totals.abstentions) };
+    const sum = { ...totals, abstentions: addedCounts(before?.abstentions ?? {}, totals.abstentions) };
     if (before?.isPriceUnknown) sum.isPriceUnknown = true;
     if (before?.hasAnswered === true) sum.hasAnswered = true;
     if (before?.worstCases !== undefined) sum.worstCases = before.worstCases + (totals.worstCases ?? 0);
@@ -132,10 +123,4 @@ function continueDecisions(earlier: readonly DecisionTotals[], now: readonly Dec
     byKey.set(keyOf(totals), sum);
   }
   return [...byKey.values()];
-}
-
-function added(...counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {
-  const sums: Record<string, number> = {};
-  for (const [name, count] of counts.flatMap((each) => Object.entries(each))) sums[name] = (sums[name] ?? 0) + count;
-  return sums;
 }
