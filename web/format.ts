@@ -31,6 +31,11 @@ export function moneyText(value: Money | undefined): string {
     .replace("-", "−");
 }
 
+/** The most decimals that `moneyText` shows. */
+export function moneyDecimals(): number {
+  return countsInCoins ? 8 : 2;
+}
+
 const CENTS = new Intl.NumberFormat("en", {
   minimumFractionDigits: 2,
   maximumFractionDigits: 2,

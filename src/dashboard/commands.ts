@@ -11,6 +11,7 @@ import type { Command } from "../runs/dashboard/protocol.ts";
 import type { CommandStatus } from "../runs/dashboard/state.ts";
 import { commandText } from "./command-text.ts";
 import type { Action, DashboardSource } from "./source.ts";
+import { EarlierCommands } from "./earlier-commands.ts";
 
 const COMMANDS_FILE = "commands.jsonl";
 const KEYS_MAX = 10_000;
@@ -68,6 +69,7 @@ interface Entry {
 /** Checks, logs and performs commands, each key once, and follows them until they have taken effect. */
 export class Commands {
   readonly #source: DashboardSource;
+  readonly #earlier: EarlierCommands | undefined;
   readonly #entries = new Map<string, Entry>();
   readonly #rate = new RateWindow({ eventsMax: COMMANDS_PER_SECOND_MAX });
   readonly #pending = new Map<Entry, () => boolean>();
@@ -77,10 +79,14 @@ export class Commands {
 
   constructor(source: DashboardSource) {
     this.#source = source;
+    if (source.hasEarlierServers === true)
+      this.#earlier = new EarlierCommands(join(source.status.folder, COMMANDS_FILE), Date.now());
   }
 
   get latest(): CommandStatus[] {
-    return [...this.#entries.values()].slice(-SHOWN_MAX).map(({ status }) => status);
+    const earlier = this.#earlier?.at(Date.now()).filter((status) => !this.#entries.has(status.key)) ?? [];
+    const own = [...this.#entries.values()].slice(-SHOWN_MAX).map(({ status }) => status);
+    return [...earlier, ...own].slice(-SHOWN_MAX);
   }
 
   /** @throws {UserError} if the command is refused, in which case nothing has changed */
@@ -146,8 +152,17 @@ export class Commands {
 
   #record(entry: Entry, state: CommandStatus["state"], detail = ""): void {
     this.#pending.delete(entry);
-    entry.status = { ...entry.status, state, detail };
-    const line = { at: new Date().toISOString(), event: this.#source.events, state, detail, command: entry.command };
+    const at = new Date();
+    entry.status = { ...entry.status, state, detail, atMs: at.getTime() };
+    const line = {
+      at: at.toISOString(),
+      pid: process.pid,
+      event: this.#source.events,
+      state,
+      detail,
+      asked: entry.status.asked,
+      command: entry.command,
+    };
     try {
       appendFileSync(join(this.#source.status.folder, COMMANDS_FILE), `${JSON.stringify(line)}\n`);
     } catch (error) {

@@ -125,7 +125,7 @@ test("watching, pausing and refused commands leave the hash alone, and the figur
   expect(history.intents.find(({ verdict }) => verdict === "cut")).toMatchObject({
     rule: "position",
     allowedLots: 20,
-    explanation: expect.stringContaining("Found 150, allowed 120 lots") as string,
+    explanation: expect.stringContaining("Found 150 ACME, allowed 120 ACME") as string,
   });
   await expect(client.perform(HALT)).rejects.toThrow("not available in this finished run");
 });

@@ -6,6 +6,8 @@ import type { ChartSource, TradeSource } from "../runs/dashboard/trades/trade-vi
 
 /** What a dashboard's server shows and controls: a simulation, a recorded run or a desk's process. */
 export interface DashboardSource {
+  /** Set for a desk, whose commands from before a restart stay in view. */
+  readonly hasEarlierServers?: boolean;
   readonly status: Pick<
     RunStatus,
     "phase" | "folder" | "pace" | "can" | "hasTour" | "hasMadeUpPrices" | "showsStoredTrades" | "problems"

@@ -1,6 +1,5 @@
 import { UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
-import { lineWithShownNames } from "../runs/summary/shown-names.ts";
 import type { Desk } from "../trading/desk.ts";
 import { AlertSender } from "./alerts/alert-sender.ts";
 import type { DeskNewsOptions } from "./alerts/desk-news.ts";
@@ -58,9 +57,7 @@ export class DeskWatch {
     if (log === undefined) return new DeskWatch(server, undefined);
     const onOutcome = (channel: string, outcome: string): void =>
       metrics.metrics.notifications.inc({ channel, outcome });
-    const forPeople = (line: string): string =>
-      desks.reduce((text, { roster }) => lineWithShownNames(text, roster), line);
-    const sender = new AlertSender({ log, onOutcome, forPeople });
+    const sender = new AlertSender({ log, onOutcome });
     for (const desk of desks) desk.monitor.notify = (notification) => sender.send(desk.name, notification);
     return new DeskWatch(server, sender, news && new DeskNews(desks[0], sender, news));
   }

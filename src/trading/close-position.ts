@@ -37,7 +37,7 @@ function obstacleToClosing(desk: ClosingDesk, { agent, market }: Holder): string
   const { exposure, scopes, trading, holdsExits, references, roster, listing } = desk.path.risk.desk;
   const lots = exposure.held(agent, market);
   const { symbol } = listing.markets[market].listed.instrument;
-  if (lots === 0) return `${roster.agents[agent]} holds no ${symbol}`;
+  if (lots === 0) return `${roster.names[agent].shown} holds no ${symbol}`;
   if (agent === HOUSE) return "the house's holdings belong to no strategy: close them at the exchange";
   if (desk.strategies.pathOf(agent) !== desk.path)
     return "its strategy is in shadow: flatten the agent with the kill switch";

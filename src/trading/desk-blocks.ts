@@ -6,12 +6,15 @@ import { splitText } from "../desk/model/share-split.ts";
 import type { Scope } from "../desk/model/scope.ts";
 import { FAILING_JOURNAL, SHUTDOWN, isAutomatic, isPassing, nextToRelease } from "../desk/monitor/kill-sources.ts";
 import type { Kill } from "../desk/monitor/kill-switch.ts";
-import { scopeText } from "../desk/monitor/scope-text.ts";
+import { scopeTitle } from "../desk/monitor/scope-text.ts";
 import { VOLATILITY_HALT } from "../desk/monitor/volatility-halts.ts";
 import { unavailableLots } from "../desk/order-path/others-orders.ts";
 import { isLossReached } from "../desk/risk/loss-limit.ts";
 import { isClosing, isForcedOut, openForNs } from "../desk/risk/trading-window.ts";
 import type { Desk } from "./desk.ts";
+import { aboutOf } from "../desk/model/agent-names.ts";
+import { gradeText } from "../desk/model/kill-grade.ts";
+import { aboutMarket, type Subject } from "../desk/monitor/market-text.ts";
 
 export const WHOLE_DESK = "the whole desk";
 const FILE_FAILS = "Your broker's file has failed";
@@ -33,7 +36,9 @@ export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
   return blocks.toSorted((a, b) => BLOCK_NAMES.indexOf(a.name) - BLOCK_NAMES.indexOf(b.name));
 }
 
-type NamedKill = Pick<Kill, "grade" | "by"> & { readonly scope: Pick<Scope, "kind" | "name"> };
+type NamedKill = Pick<Kill, "grade" | "by"> & {
+  readonly scope: Pick<Scope, "kind" | "name" | "title" | "member" | "symbol">;
+};
 
 /** Each names the command that ends just its kill. */
 export function killBlocks<Each extends NamedKill>(
@@ -50,8 +55,9 @@ export function killBlocks<Each extends NamedKill>(
       ...((next?.grade ?? grade) === grade ? [] : ["--grade", grade]),
       ...(scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name]),
     ];
-    const detail = name === "guardTripped" ? `${grade} by ${by}` : name === "killed" ? grade : undefined;
-    return blockOf(name, blockSubjectOf(scope), { detail, args });
+    const detail =
+      name === "guardTripped" ? `${gradeText(grade)} by ${by}` : name === "killed" ? gradeText(grade) : undefined;
+    return blockOf(name, aboutScope(scope), { detail, args });
   });
 }
 
@@ -65,20 +71,24 @@ function nameOfKill(kill: NamedKill, endsByItself: boolean): BlockName {
 }
 
 export function blockSubjectOf(scope: NamedKill["scope"]): string {
-  return scope.kind === "portfolio" ? WHOLE_DESK : scopeText(scope);
+  return scope.kind === "portfolio" ? WHOLE_DESK : scopeTitle(scope);
+}
+
+function aboutScope(scope: NamedKill["scope"]): Subject {
+  return { subject: blockSubjectOf(scope), ...aboutOf(scope) };
 }
 
 function* limitBlocks({ path, options }: Desk, nowNs: Nanos): Iterable<Block> {
   const { desk } = path.risk;
   for (const scope of desk.scopes.all) {
     for (const kind of LOSS_KINDS)
-      if (isLossReached(desk, scope, kind)) yield blockOf(kind, blockSubjectOf(scope), { args: [] });
+      if (isLossReached(desk, scope, kind)) yield blockOf(kind, aboutScope(scope), { args: [] });
     // A member without weight is meant to open nothing.
     const member =
       scope.kind === "strategy" ? options.swarm?.members.find(({ name }) => name === scope.name) : undefined;
-    if (scope.limits.isRestricted === 1 && member?.weight !== 0) yield blockOf("restricted", blockSubjectOf(scope));
+    if (scope.limits.isRestricted === 1 && member?.weight !== 0) yield blockOf("restricted", aboutScope(scope));
     if (openForNs(scope, desk, nowNs) === 0 || isClosing([scope], desk, nowNs))
-      yield blockOf("closed", blockSubjectOf(scope));
+      yield blockOf("closed", aboutScope(scope));
   }
 }
 
@@ -137,7 +147,7 @@ function marketBlock(
 ): Block | undefined {
   const { desk } = path.risk;
   const { symbol } = listed.instrument;
-  const subject = `${symbol} at ${desk.listing.venues[venue]}`;
+  const subject = aboutMarket(desk, number);
   const { isHalted, isDegraded, bidTicks, askTicks, updatedNs } = desk.references[number];
   const haltedAs = desk.rules[number]?.haltedAs;
   const giveUpArgs = [symbol, "--price", "PRICE"];
@@ -162,7 +172,10 @@ function* strategyBlocks({ roster, strategies }: Desk): Iterable<Block> {
   for (const [strategy, name] of roster.strategies.entries()) {
     const state = strategies.switches.stateOf(strategy);
     if (state !== "enabled")
-      yield blockOf("switchedOff", `strategy ${name}`, { detail: state, args: [name, "enabled"] });
+      yield blockOf("switchedOff", aboutScope({ kind: "strategy", name, member: name }), {
+        detail: state,
+        args: [name, "enabled"],
+      });
   }
 }
 
@@ -171,7 +184,7 @@ function agentBlock(
   agent: number,
   nowNs: Nanos,
 ): Block | undefined {
-  const subject = `agent ${roster.agents[agent]}`;
+  const subject = aboutScope({ kind: "agent", name: roster.agents[agent], ...roster.names[agent] });
   const failure = monitor.agentFailures.get(agent);
   if (failure !== undefined && nowNs < failure.untilNs)
     return blockOf(failure.untilNs === Infinity ? "agentOut" : "agentRestarts", subject, { detail: failure.message });

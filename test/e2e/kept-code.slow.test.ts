@@ -78,6 +78,6 @@ export default ({ markets: [market] }) => ({
 
   const { code, stderr } = await start("new").ended;
   expect([code, stderr]).toEqual([2, expect.stringContaining("removed agents still have positions")]);
-  expect(stderr).not.toContain("the new code trades");
+  expect(stderr).not.toContain("trades as it is now");
   expect(readFileSync(place.file("desk/kept-code.json"), "utf8")).toBe(kept);
 });

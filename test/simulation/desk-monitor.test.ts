@@ -128,9 +128,9 @@ test("a kill's origin and grade determine its alert", () => {
   desk.kill.engage(portfolio, "reduceOnly", { by: FAILING_JOURNAL, nowNs });
   world.kernel.run(12 * NS_PER_SECOND);
   expect(summarizeDesk(desk).alerts.map(({ alert, subject }) => [alert, subject])).toEqual([
-    ["killEngaged", "reduceOnly of venue XSIM"],
+    ["killEngaged", "reduce only of venue XSIM"],
     ["killEngaged", "halt of venue XSIM"],
-    ["journalFailing", "reduceOnly of portfolio"],
+    ["journalFailing", "reduce only of portfolio"],
   ]);
 });
 

@@ -71,7 +71,10 @@ test("an alert is active on the dashboard while it lasts, and then a mark and a 
     active: [{ alert: "linkCut", places: ["a", "b"] }],
     marks: [{ endNs: null }],
   });
-  expect(shownAt(10e9)).toMatchObject({ active: [], marks: [{ label: "linkCut a–b", timeNs: 1.5e9, endNs: 3.5e9 }] });
+  expect(shownAt(10e9)).toMatchObject({
+    active: [],
+    marks: [{ alert: "linkCut", label: "a–b", timeNs: 1.5e9, endNs: 3.5e9 }],
+  });
   const text = incidentSections(summarize(world, "time")).flatMap((section) => sectionText(section));
   expect(text.join("\n")).toMatch(/Network alerts.*warning: linkCut +a–b +\S+:01\.500 +\S+:03\.500, after 2s/s);
 });

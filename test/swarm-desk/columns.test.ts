@@ -31,7 +31,7 @@ test("a late publisher costs its reader one wait, and its value counts from the 
   rig.until(22.5).lateSeconds.clear();
   expect(between(rig.until(27).read["a"], 15, 25)).toEqual([10, 10, 20]);
   expect(rig.notices).toContain(
-    "a.ETHUSDT-1: m.ETHUSDT-1 has failed, or had not finished that bar in time, so the values that it plotted earlier were used",
+    "a: m has failed, or had not finished that bar in time, so the values that it plotted earlier were used",
   );
 });
 
@@ -78,7 +78,7 @@ test("values outlive a crash, also for a new reader, and a catch-up publishes no
 
 test("a column that never comes is named", () => {
   const rig = new SwarmRig({ members: { a: { reads: "m.tiem" }, m: CLOCK } }).until(12);
-  expect(rig.notices).toContain("a.ETHUSDT-1: the column m.tiem has no value yet; that member plots time");
+  expect(rig.notices).toContain("a: the column m.tiem has no value yet; that member plots time");
 });
 
 test("a publisher's past bars reach no onSignal", () => {

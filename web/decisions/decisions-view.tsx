@@ -124,7 +124,8 @@ function Heading({ entry }: { entry: DecisionEntry }): ReactNode {
           )}
         </div>
       )}
-      {status.can.includes("seek") && (
+      {/* The timeline does not reach an earlier start. */}
+      {status.can.includes("seek") && entry.event > 0 && (
         <div className="row">
           <button
             className="button"

@@ -3,6 +3,7 @@ import { useFlight } from "../session/flight.ts";
 import type { DecisionRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
 import { useMemo } from "react";
 import { type OrderStep, orderSteps } from "../../src/runs/decisions/question-parts.ts";
+import { askerText, STRATEGY } from "../../src/runs/dashboard/order-asker.ts";
 
 /** An AI trader's decision or an adviser's answer with the orders that it made, or a single order of any agent. */
 export interface DecisionEntry {
@@ -42,7 +43,9 @@ export function useEntries(showsOrder?: (intent: IntentRow) => boolean): Decisio
     for (const intent of intents) {
       if (intent.desk !== null && intent.desk !== name) continue;
       const { id, agent, timeNs, event } = intent;
-      const owner = byAgent.get(agent)?.findLast((entry) => entry.timeNs <= timeNs);
+      // A flatten may come while a model is deciding.
+      const isOwn = (intent.askedBy ?? STRATEGY) === STRATEGY;
+      const owner = isOwn ? byAgent.get(agent)?.findLast((entry) => entry.timeNs <= timeNs) : undefined;
       const question = questionOf(intent);
       if (question !== undefined) question.intents.push(intent);
       else if (owner !== undefined && timeNs <= owner.timeNs + (owner.record?.latencyNs ?? Infinity))
@@ -50,7 +53,7 @@ export function useEntries(showsOrder?: (intent: IntentRow) => boolean): Decisio
       else if (showsOrder?.(intent) !== false)
         entries.push({ key: `order-${id}`, agent, timeNs, event, intents: [intent] });
     }
-    return entries.sort((a, b) => a.event - b.event).reverse();
+    return entries.sort((a, b) => a.event - b.event || a.timeNs - b.timeNs).reverse();
   }, [run, decisions, intents, name, showsOrder]);
 }
 
@@ -95,8 +98,10 @@ export function entryTitle(run: RunInfo, entry: DecisionEntry): string {
 
 export function entryReason({ intents, record }: DecisionEntry): string {
   if (record === undefined) {
-    const { rule, heard } = intents[0];
-    return rule === null && heard !== undefined ? `heard: ${heard}` : labelText(rule ?? "");
+    const { rule, heard, askedBy = STRATEGY } = intents[0];
+    const asker = askedBy === STRATEGY ? [] : [`by ${askerText(askedBy)}`];
+    const why = rule === null ? (heard === undefined ? [] : [`heard: ${heard}`]) : [labelText(rule)];
+    return [...asker, ...why].join(": ");
   }
   if (record.adviser !== undefined)
     return `${record.adviser}: ${record.status === "unfinished" ? "asked" : record.reason}`;

@@ -15,11 +15,12 @@ import { FactList } from "../parts/figures.tsx";
 import { type DecisionEntry, entryReason, intentText } from "./entries.ts";
 import type { IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
+import { askerText, STRATEGY } from "../../src/runs/dashboard/order-asker.ts";
 
 export function InputsPanel({ entry: { record, intents, event, timeNs } }: { entry: DecisionEntry }): ReactNode {
   const { run } = useFlight();
   return (
-    <Panel title="What it saw" note={`Event ${numberText(event)}`}>
+    <Panel title="What it saw" note={event > 0 ? `Event ${numberText(event)}` : "Before the last start"}>
       {record ? (
         <FactTree value={{ ...record.snapshot, outsideTexts: record.outsideTexts ?? [] }} />
       ) : (
@@ -59,6 +60,8 @@ const PURPOSES = {
   new: "A new order",
   replace: "A change to a working order",
   exit: "An exit",
+  close: "An exit at the market",
+  stop: "A stop that rests at the exchange",
   waiting: "An order that waits at the desk",
   slice: "A slice of a larger order",
 };
@@ -70,8 +73,25 @@ function effectText(
 ): string {
   const after = positionLots + (side === "buy" ? lots : -lots);
   const bps = priceTicks === null || midTicks === null ? 0 : (priceTicks / midTicks - 1) * 1e4;
-  const place = bps === 0 ? "" : `, ${Math.abs(bps).toFixed(1)} bp ${bps < 0 ? "below" : "above"} the market`;
+  const place =
+    bps === 0 || purpose === "close"
+      ? ""
+      : `, ${Math.abs(bps).toFixed(1)} bp ${bps < 0 ? "below" : "above"} the market`;
   return `${PURPOSES[purpose]}${place}. If filled, it takes the position from ${quantityText(run, market, positionLots)} to ${quantityText(run, market, after)}.`;
+}
+
+function termsText(run: RunInfo, { purpose, market, priceTicks }: IntentRow): string {
+  if (priceTicks === null) return "at the market";
+  const price = priceText(run, market, priceTicks);
+  if (purpose === "stop") return `at a stop of ${price}`;
+  return purpose === "close" ? `at the market, and no worse than ${price}` : `at ${price}`;
+}
+
+function sourceText({ askedBy, purpose }: IntentRow): string {
+  // Only a desk tells a strategy's own exit from that of a stop.
+  const asker = askedBy ?? (purpose === "exit" ? undefined : STRATEGY);
+  const who = asker === undefined ? "" : `Asked for by ${askerText(asker)}. `;
+  return `${who}Trades shows its trade, with the tag, indicators and stop.`;
 }
 
 export function AnswerPanel({ entry }: { entry: DecisionEntry }): ReactNode {
@@ -87,16 +107,11 @@ export function AnswerPanel({ entry }: { entry: DecisionEntry }): ReactNode {
         )}
         {entry.intents.map((intent) => (
           <b key={intent.id}>
-            {intentText(run, intent)} at{" "}
-            {intent.priceTicks === null ? "the market" : priceText(run, intent.market, intent.priceTicks)}
+            {intentText(run, intent)} {termsText(run, intent)}
           </b>
         ))}
         {!record && <p className="prose">{effectText(run, entry.intents[0])}</p>}
-        <small>
-          {record
-            ? countText(record.calls.length, "tool call")
-            : "Code sent this order. Trades shows its tag, indicators and stop."}
-        </small>
+        <small>{record ? countText(record.calls.length, "tool call") : sourceText(entry.intents[0])}</small>
         {record?.calls.map(({ tool, atNs, input, result }, index) => (
           <details key={index}>
             <summary>

@@ -28,7 +28,7 @@ export function AgentsPanel(): ReactNode {
           columns={[
             [
               "Agent",
-              27,
+              22,
               ({ name, count, isAi, strategy }) => (
                 <>
                   <b title={agentText(name)}>
@@ -41,8 +41,8 @@ export function AgentsPanel(): ReactNode {
               ),
               "text",
             ],
-            ["Trend", 11, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
-            ["P&L", 20, ({ profit }) => <Profit value={profit} />],
+            ["Trend", 13, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
+            ["P&L", 19, ({ profit }) => <Profit value={profit} />],
             [
               "Position",
               16,
@@ -66,12 +66,12 @@ export function AgentsPanel(): ReactNode {
             ["Denied", 12, ({ denied }) => numberText(denied)],
             [
               "State",
-              15,
+              20,
               ({ state }) =>
                 state === "trading" ? (
                   <span className="muted">{hasEnded ? "Ended" : "Trading"}</span>
                 ) : (
-                  <span className="warning">{labelText(state)}</span>
+                  <span className="warning wrapped">{labelText(state)}</span>
                 ),
               "text",
             ],

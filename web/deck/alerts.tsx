@@ -1,5 +1,4 @@
 import { clockText, durationText, labelText } from "../format.ts";
-import { withMemberNames } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { atEvent } from "../session/address.ts";
 import { useIsPhone } from "../session/phone.ts";
@@ -29,7 +28,8 @@ const TITLES = new Map<string, string>(
 
 /** Those of the network and of the selected desk, the critical ones first and then the newest. */
 export function activeAlerts({ network }: Moment, desk: DeskView | undefined): AlertView[] {
-  const rank = ({ severity }: AlertView): number => Number(severity === "critical");
+  const rank = ({ severity, isFading }: AlertView): number =>
+    isFading === true ? -1 : Number(severity === "critical");
   return [...(network?.alerts ?? []), ...(desk?.alerts ?? [])].sort(
     (a, b) => rank(b) - rank(a) || b.sinceNs - a.sinceNs,
   );
@@ -38,20 +38,27 @@ export function activeAlerts({ network }: Moment, desk: DeskView | undefined): A
 /** "Link cut: London–Tokyo". An alert about the whole desk needs no subject. */
 export function alertText(name: string, subject: string): string {
   const title = TITLES.get(name) ?? labelText(name);
-  return subject === "" || subject === "desk" ? title : `${title}: ${withMemberNames(subject)}`;
+  return subject === "" || subject === "desk" ? title : `${title}: ${subject}`;
 }
 
-export function markText({ kind, label }: MarkRow): string {
-  const [name, ...subject] = label.split(" ");
-  return kind === "alert" ? alertText(name, subject.join(" ")) : withMemberNames(label);
+export function markText({ alert, label }: MarkRow): string {
+  return alert === undefined ? label : alertText(alert, label);
+}
+
+/** The halts of markets and the faults that go on, and of which no alert tells. Each kill has an alert. */
+export function lastingMarks(marks: readonly MarkRow[]): MarkRow[] {
+  return marks
+    .filter(({ kind, endNs, hasAlert }) => endNs === null && hasAlert !== true && (kind === "halt" || kind === "fault"))
+    .reverse();
 }
 
 export function AlertsPanel(): ReactNode {
   const { run, now, desk, history, status, go } = useFlight();
   const isPhone = useIsPhone();
   const alerts = activeAlerts(now, desk);
-  const marks = history.marks
-    .filter(({ kind, endNs, hasAlert }) => hasAlert !== true && (kind !== "alert" || endNs !== null))
+  const lasting = lastingMarks(history.marks);
+  const ended = history.marks
+    .filter(({ endNs, hasAlert }) => hasAlert !== true && endNs !== null)
     .slice(-MARKS_SHOWN)
     .reverse();
   const spanText = ({ kind, timeNs, endNs }: MarkRow): string => {
@@ -70,16 +77,19 @@ export function AlertsPanel(): ReactNode {
       <small>{spanText(mark)}</small>
     </button>
   );
-  const lasting = marks.filter(({ endNs }) => endNs === null);
-  const ended = marks.filter(({ endNs }) => endNs !== null);
   return (
     <Panel title="Alerts" note={`${alerts.length + lasting.length} active`}>
-      {alerts.length + marks.length === 0 && <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>}
-      {alerts.map(({ alert, severity, subject, detail, sinceNs }, index) => (
+      {alerts.length + lasting.length + ended.length === 0 && (
+        <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>
+      )}
+      {alerts.map(({ alert, severity, subject, detail, sinceNs, isFading }, index) => (
         <div className="entry" key={index}>
-          <b className={severity}>{alertText(alert, subject)}</b>
+          <b className={isFading === true ? undefined : severity}>
+            {isFading === true && "Just over · "}
+            {alertText(alert, subject)}
+          </b>
           <p className="muted">
-            {labelText(severity)} since {clockText(run, sinceNs)}: {withMemberNames(detail)}
+            {labelText(severity)} since {clockText(run, sinceNs)}: {detail}
           </p>
           {MEANINGS.has(alert) && <small>{MEANINGS.get(alert)}</small>}
         </div>

@@ -40,15 +40,15 @@ const PRICE_AND_BOOK = tile(22, [80, "price"], [22, "book"]);
 const AGENTS_AND_ORDERS = tile(17, [54, "agents"], [48, "orders"]);
 const WITH_DESK: Layout = [
   tile(102, PRICE_AND_BOOK, AGENTS_AND_ORDERS),
-  tile(36, [19, "positions"], [15, "decisions"], [6, "alerts"]),
+  tile(36, [1, "positions"], [15, "decisions"], [6, "alerts"]),
 ];
 const WITH_DESK_AND_MAP: Layout = [
   tile(102, tile(17, [80, "price"], [22, "book"]), tile(22, [52, "agents"], tile(50, [20, "map"], [9, "orders"]))),
-  tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"]),
+  tile(36, [1, "positions"], [15, "decisions"], [8, "alerts"]),
 ];
 const CHART_AND_ORDERS = tile(102, [37, "price"], tile(17, [48, "agents"], [54, "orders"]));
-const WITHOUT_BOOK: Layout = [CHART_AND_ORDERS, tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"])];
-const ON_BARS: Layout = [CHART_AND_ORDERS, tile(36, [7, "positions"], [12, "decisions"])];
+const WITHOUT_BOOK: Layout = [CHART_AND_ORDERS, tile(36, [1, "positions"], [15, "decisions"], [8, "alerts"])];
+const ON_BARS: Layout = [CHART_AND_ORDERS, tile(36, [1, "positions"], [12, "decisions"])];
 const SWARM_ON_BARS: Layout = [tile(1, [33, "price"], AGENTS_AND_ORDERS)];
 const withoutDesk = (top: Layout, middle: "orders" | "market" | "swarm"): Layout => [
   tile(1, tile(22, ...top), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),

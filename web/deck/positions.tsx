@@ -1,4 +1,4 @@
-import { marketText, moneyText, priceText, quantityText } from "../format.ts";
+import { marketText, moneyDecimals, moneyText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { type Line, liveTable } from "../parts/live-table.tsx";
 import { Panel } from "../parts/panel.tsx";
@@ -6,6 +6,8 @@ import { type Pen, PENS } from "../parts/surface.ts";
 import type { Money } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 import { Holdings } from "./holdings.tsx";
+import { Profit } from "../parts/figures.tsx";
+import { type DeskProfit, roundedProfit } from "../../src/runs/summary/desk-profit.ts";
 
 const [HEADINGS_PX, ROW_PX, ROWS_SHOWN] = [25, 42, 3.5];
 const GAIN: Pen = { font: "figures", colour: "buy", arrow: 1 };
@@ -19,9 +21,35 @@ export function PositionsPanel(): ReactNode {
         <div style={{ height: HEADINGS_PX + ROW_PX * Math.min(ROWS_SHOWN, desk.positions.length) }}>
           <Positions />
         </div>
+        {desk.profit && <ProfitParts profit={desk.profit} />}
         <Holdings />
       </Panel>
     )
+  );
+}
+
+/** The same figures as in `status`. */
+function ProfitParts({ profit }: { profit: DeskProfit<Money> }): ReactNode {
+  const { total, realized, unrealized, fees, funding } = roundedProfit(profit, moneyDecimals());
+  return (
+    <dl className="profit-parts">
+      {Object.entries({ Realized: realized, Open: unrealized, "Total P&L": total }).map(([label, amount]) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>
+            <Profit value={profit.total === null ? null : amount} />
+          </dd>
+        </div>
+      ))}
+      <div>
+        <dt>Realized is after</dt>
+        <dd>
+          fees of {moneyText(fees)}
+          {Number(funding) !== 0 &&
+            ` and funding ${Number(funding) < 0 ? "paid" : "received"} of ${moneyText(funding.replace("-", ""))}`}
+        </dd>
+      </div>
+    </dl>
   );
 }
 
@@ -32,7 +60,7 @@ const Positions = liveTable({
   columns: [
     [
       "Instrument, price",
-      11,
+      13,
       ({ market, lots, exitTicks }, { run, now }) => [
         [marketText(run, market), PENS.strong],
         // The open P&L counts what closing would get.
@@ -44,7 +72,7 @@ const Positions = liveTable({
     ],
     [
       "Position, cost",
-      10,
+      11,
       ({ market, lots, costTicks }, { run }) =>
         lots === 0
           ? [["Flat", PENS.figures]]
@@ -54,9 +82,12 @@ const Positions = liveTable({
             ],
     ],
     [
-      "Open, realized P&L",
-      13,
-      ({ unrealized, realized }) => [profitLine(unrealized), [moneyText(realized), PENS.small]],
+      "Open P&L",
+      11,
+      ({ unrealized, realized }) =>
+        realized === undefined
+          ? [profitLine(unrealized)]
+          : [profitLine(unrealized), [`realized ${moneyText(realized)}`, PENS.small]],
     ],
   ],
 });

@@ -25,7 +25,8 @@ export function useCommand(reported: readonly CommandStatus[]): [CommandStatus |
   const [sent, setSent] = useState<CommandStatus>();
   const send: SendCommand = (command) => {
     const key = crypto.getRandomValues(new Uint32Array(3)).join("-");
-    const settle = (status: CommandStatus): void => setSent((latest) => (latest?.key === key ? status : latest));
+    const settle = (status: CommandStatus): void =>
+      setSent((latest) => (latest?.key === key && latest.state === "requested" ? status : latest));
     setSent({ key, kind: command.kind, state: "requested", detail: "" });
     fetchJson<CommandStatus>("api/commands", {
       method: "POST",
@@ -33,5 +34,8 @@ export function useCommand(reported: readonly CommandStatus[]): [CommandStatus |
       body: JSON.stringify({ key, ...command }),
     }).then(settle, (error: unknown) => settle({ key, kind: command.kind, state: "failed", detail: errorText(error) }));
   };
-  return [reported.find(({ key, state }) => key === sent?.key && state !== "requested") ?? sent, send];
+  // The server may forget the outcome, or be replaced.
+  const outcome = reported.find(({ key, state }) => key === sent?.key && state !== "requested");
+  if (outcome !== undefined && outcome.state !== sent?.state) setSent(outcome);
+  return [outcome ?? sent, send];
 }

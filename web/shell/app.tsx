@@ -1,9 +1,6 @@
-import { shellQuoted } from "../../src/core/shell-quote.ts";
-import { blockText } from "../../src/desk/model/block-kinds.ts";
-import type { Block } from "../../src/desk/model/block-kinds.ts";
 import { currentView, Navigation, showsResult } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
-import { withMemberNames } from "../member-names.ts";
+import { DeskBanners } from "./desk-banners.tsx";
 import { Tour } from "./tour.tsx";
 import { flightOf } from "../session/flight.ts";
 import { type Address, useAddress } from "../session/address.ts";
@@ -13,8 +10,10 @@ import { ErrorBoundary } from "../parts/panel.tsx";
 import { Timeline } from "../time/timeline.tsx";
 import { type ReactNode, useEffect, useMemo, useState } from "react";
 import { paced, SelectionContext } from "../session/paced.tsx";
+import { shellQuoted } from "../../src/core/shell-quote.ts";
 
 const PacedBar = paced(RunBar, 250);
+const PacedBanners = paced(DeskBanners, 500);
 const PacedNavigation = paced(Navigation, 1_000);
 const PacedTimeline = paced(Timeline, 500);
 
@@ -76,14 +75,7 @@ export function App(): ReactNode {
               </p>
             ),
           )}
-          {status.phase === "running" &&
-            [...new Set(flight.desk?.blocks?.filter(isForBanner).map((block) => withMemberNames(blockText(block))))]
-              .slice(0, 3)
-              .map((text) => (
-                <p key={text} className="banner">
-                  {text}
-                </p>
-              ))}
+          <PacedBanners />
           {isOtherRun && (
             <p className="banner" role="alert">
               This address is for the run {asked.run}, but the server now shows {id}. Open the other one with tradeswarm
@@ -109,11 +101,6 @@ export function App(): ReactNode {
       </div>
     </SelectionContext>
   );
-}
-
-/** The kill switch shows a person's own halt, and the risk view shows all blocks. */
-function isForBanner({ name, waitsFor }: Block): boolean {
-  return name === "suspended" || (waitsFor === "person" && name !== "killed" && name !== "switchedOff");
 }
 
 function useTheme(): [string, () => void] {

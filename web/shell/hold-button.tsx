@@ -1,9 +1,17 @@
-import { type ReactNode, useEffect, useEffectEvent, useState } from "react";
+import { type ReactNode, type Ref, useEffect, useEffectEvent, useState } from "react";
 
 const HOLD_MS = 1_000;
 
 /** Acts after a second's hold of the pointer, Enter or Space. Letting go earlier does nothing. */
-export function HoldButton({ onHeld, children }: { onHeld: () => void; children: ReactNode }): ReactNode {
+export function HoldButton({
+  ref,
+  onHeld,
+  children,
+}: {
+  ref: Ref<HTMLButtonElement>;
+  onHeld: () => void;
+  children: ReactNode;
+}): ReactNode {
   const [isHeld, setHeld] = useState(false);
   const release = (): void => setHeld(false);
   const complete = useEffectEvent(() => {
@@ -16,6 +24,7 @@ export function HoldButton({ onHeld, children }: { onHeld: () => void; children:
   }, [isHeld]);
   return (
     <button
+      ref={ref}
       data-autofocus
       className={isHeld ? "hold large held" : "hold large"}
       onKeyDown={({ key, repeat }) => repeat || setHeld(key === "Enter" || key === " ")}

@@ -5,22 +5,27 @@ import { useCommand } from "../session/api.ts";
 import { useKeys } from "../session/keys.ts";
 import { Dialog, Receipt } from "../parts/dialog.tsx";
 import type { DeskView, KillView } from "../../src/runs/dashboard/state.ts";
-import { KILL_GRADES, type KillGrade } from "../../src/desk/model/kill-grade.ts";
-import { type ReactNode, useState } from "react";
+import { KILL_GRADES, type KillGrade, strictestKillOf } from "../../src/desk/model/kill-grade.ts";
+import { type ReactNode, useRef, useState } from "react";
 import { OctagonX } from "lucide-react";
+import { commandText } from "./desk-banners.tsx";
+
+const LABELS: Readonly<Record<KillGrade, string>> = { reduceOnly: "REDUCING", halt: "HALTED", flatten: "FLAT" };
 
 export function KillSwitch({ desk }: { desk: DeskView }): ReactNode {
   const [isOpen, setOpen] = useState(false);
   useKeys({ "shift+k": () => setOpen(true) });
-  const ofAll = desk.kills.filter(({ scope }) => scope === "portfolio");
-  const whole = ofAll.find(({ grade }) => grade !== "reduceOnly") ?? ofAll.at(0);
+  const strictest = strictestKillOf(desk.kills);
+  const isOpenAnywhere = desk.kills.some(({ grade, open }) => grade === "flatten" && open.length > 0);
+  const label = strictest === null ? "KILL" : strictest === "flatten" && isOpenAnywhere ? "CLOSING" : LABELS[strictest];
+  const parts = desk.kills.filter((kill) => strictestKillOf([kill]) === null).length;
   return (
     <>
       <button className="kill row" onClick={() => setOpen(true)}>
         <OctagonX size={22} />
         <span>
-          <b className="large">{whole === undefined ? "KILL" : whole.grade === "reduceOnly" ? "REDUCING" : "HALTED"}</b>
-          <small>{whole === undefined && desk.kills.length > 0 ? `${desk.kills.length} stopped` : "Shift + K"}</small>
+          <b className="large">{label}</b>
+          <small>{parts > 0 ? `${parts} stopped` : "Shift + K"}</small>
         </span>
       </button>
       {isOpen && (
@@ -39,10 +44,10 @@ const EFFECTS: Readonly<Record<KillGrade, string>> = {
 };
 
 function Controls({ desk }: { desk: DeskView }): ReactNode {
-  const {
-    run,
-    status: { commands, phase },
-  } = useFlight();
+  const flight = useFlight();
+  const { commands, phase } = flight.status;
+  const command = commandText(flight, "tradeswarm kill");
+  const hold = useRef<HTMLButtonElement>(null);
   const [status, send] = useCommand(commands);
   const [grade, setGrade] = useState<KillGrade>("halt");
   const [scope, setScope] = useState(desk.scopes.find((each) => each.scope === "portfolio") ?? desk.scopes[0]);
@@ -50,6 +55,8 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
   const choose = (chosen: KillGrade): void => {
     setGrade(chosen);
     setConfirming(false);
+    // Enter is held there.
+    hold.current?.focus();
   };
   const engage = (): void => {
     setConfirming(false);
@@ -77,10 +84,10 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
           </label>
           <small>
             The desk has {countText(desk.orders.filter(({ isStop }) => !isStop).length, "working order")} and{" "}
-            {countText(desk.positions.filter(({ lots }) => lots !== 0).length, "position")}.
+            {countText(desk.holdings?.length ?? 0, "position")}.
           </small>
         </div>
-        <HoldButton onHeld={grade === "flatten" ? () => setConfirming(true) : engage}>
+        <HoldButton ref={hold} onHeld={grade === "flatten" ? () => setConfirming(true) : engage}>
           Hold here or Enter to {labelText(grade).toLowerCase()}
         </HoldButton>
       </div>
@@ -97,10 +104,10 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
         )}
         <Receipt status={status} />
         {phase === "paused" && <p className="warning">The run is paused. The venue confirms when it continues.</p>}
-        {(run.mode === "PAPER" || run.mode === "LIVE") && (
+        {command !== undefined && (
           <small>
             A desk that does not answer is halted at its venues. If this page has no connection, run{" "}
-            <code>tradeswarm kill</code>.
+            <code>{command}</code>
           </small>
         )}
         {desk.kills.map((kill) => (

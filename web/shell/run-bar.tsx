@@ -1,10 +1,10 @@
 import { clockText, countText, moneyText, numberText, UNKNOWN } from "../format.ts";
-import { activeAlerts, alertText } from "../deck/alerts.tsx";
+import { activeAlerts, alertText, lastingMarks, markText } from "../deck/alerts.tsx";
 import { KillSwitch } from "./kill-switch.tsx";
 import { showsResult } from "./navigation.tsx";
 import { useFlight } from "../session/flight.ts";
 import { Profit } from "../parts/figures.tsx";
-import type { AlertView, DeskView, Moment } from "../../src/runs/dashboard/state.ts";
+import type { AlertView, DeskView, MarkRow, Moment } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useEffect, useState } from "react";
 
 const MODE_NOTES = {
@@ -80,7 +80,12 @@ export function RunBar(): ReactNode {
           </div>
           {desk && <Stakes desk={desk} now={now} />}
           {isSwarmOnBars && <SwarmProfit now={now} />}
-          {run.isOnBars !== true && (desk ?? now.network) && <AlertCount alerts={activeAlerts(now, desk)} />}
+          {run.isOnBars !== true && (desk ?? now.network) && (
+            <AlertCount
+              alerts={activeAlerts(now, desk)}
+              marks={lastingMarks((now === shown ? flight : live).history.marks)}
+            />
+          )}
         </>
       )}
       {desk && status.can.includes("kill") && <KillSwitch key={desk.name} desk={desk} />}
@@ -92,7 +97,7 @@ function Stakes({ desk, now }: { desk: DeskView; now: Moment }): ReactNode {
   const { run } = useFlight();
   // The last day says little about years of bars, and the account's day little about a part of it.
   const isTotal = run.isOnBars === true || run.capital !== undefined;
-  const total = desk.equity === null ? NaN : totalProfit(now);
+  const total = desk.equity === null ? NaN : Number(desk.profit?.total ?? totalProfit(now));
   const profit = isTotal ? String(total) : desk.dayProfit;
   const equity = run.capital === undefined ? desk.equity : String(run.capital + total);
   const percent = (100 * Number(profit)) / (Number(equity) - Number(profit));
@@ -136,12 +141,12 @@ function totalProfit({ agents }: Moment): number {
   return agents.reduce((sum, agent) => sum + Number(agent.profit ?? NaN), 0);
 }
 
-function AlertCount({ alerts }: { alerts: readonly AlertView[] }): ReactNode {
-  const alert = alerts.at(0);
+function AlertCount({ alerts, marks }: { alerts: readonly AlertView[]; marks: readonly MarkRow[] }): ReactNode {
+  const texts = [...alerts.map(({ alert, subject }) => alertText(alert, subject)), ...marks.map(markText)];
   return (
     <div className="alerts" role="status">
-      <b className={alert?.severity}>{alert ? countText(alerts.length, "alert") : "No alerts"}</b>
-      {alert && <small className="clip">{alertText(alert.alert, alert.subject)}</small>}
+      <b className={alerts.at(0)?.severity}>{texts.length > 0 ? countText(texts.length, "alert") : "No alerts"}</b>
+      {texts.length > 0 && <small className="clip">{texts[0]}</small>}
     </div>
   );
 }

@@ -1,9 +1,8 @@
-import { blockText } from "../../src/desk/model/block-kinds.ts";
 import { UNKNOWN, labelText, moneyText, numberText, scopeText } from "../format.ts";
 import { KillProgress } from "../shell/kill-switch.tsx";
 import { StrategiesPanel } from "./strategies.tsx";
 import { limitAmountText, limitTitle, shownLimits } from "./limit-text.ts";
-import { withMemberNames } from "../member-names.ts";
+import { blockTexts } from "../shell/desk-banners.tsx";
 import { LimitDialog } from "./limit-dialog.tsx";
 import type { DeskView, LimitView } from "../../src/runs/dashboard/state.ts";
 import { useFlight } from "../session/flight.ts";
@@ -127,16 +126,17 @@ export function RiskView(): ReactNode {
 }
 
 function StoppedPanel({ desk }: { desk: DeskView }): ReactNode {
+  const flight = useFlight();
   return (
     <Panel title="Stopped">
       {desk.kills.length === 0 && desk.blocks === undefined ? (
         <Empty title="Nothing is stopped">Whatever holds orders back appears here.</Empty>
       ) : (
-        <div className="stack">
+        <div className="stack stopped">
           {desk.kills.map((kill) => (
-            <KillProgress key={scopeText(kill)} kill={kill} />
+            <KillProgress key={`${kill.scope} ${kill.name} ${kill.grade} ${kill.by}`} kill={kill} />
           ))}
-          {[...new Set(desk.blocks?.map((block) => withMemberNames(blockText(block))))].map((text) => (
+          {blockTexts(flight, desk.blocks ?? []).map((text) => (
             <p key={text}>{text}</p>
           ))}
         </div>

@@ -1,5 +1,5 @@
 import { clockText, countText, labelText, numberText, percentText, UNKNOWN } from "../format.ts";
-import { withMemberNames } from "../member-names.ts";
+import { agentTitle } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { SwarmMapPanel } from "../deck/swarm-map.tsx";
 import { Meter, Profit } from "../parts/figures.tsx";
@@ -45,8 +45,8 @@ export function SwarmView(): ReactNode {
                 "What",
                 60,
                 ({ text }) => (
-                  <p className="sentence" title={withMemberNames(text)}>
-                    {withMemberNames(text)}
+                  <p className="sentence" title={text}>
+                    {text}
                   </p>
                 ),
                 "text",
@@ -56,7 +56,7 @@ export function SwarmView(): ReactNode {
                 18,
                 ({ to, type }) => (
                   <>
-                    {withMemberNames(to)}
+                    {agentTitle(to)}
                     <small className="clip" title={type}>
                       {type}
                     </small>

@@ -4,7 +4,7 @@ import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { holdingText } from "../../live/desk/holdings-status.ts";
 import { moneyText, percentText, signed } from "../../runs/performance/figure-text.ts";
-import { withShownNames } from "../../runs/summary/shown-names.ts";
+import { shownName } from "../../runs/summary/shown-names.ts";
 import { memberStateText } from "../../runs/summary/swarm-summary.ts";
 import { heldBackText } from "../operate/status-text.ts";
 
@@ -23,11 +23,15 @@ export function chatStatus(status: DeskStatus, desk: string): string[] {
   return [
     `${stateText(status)}; P&L ${moneyText(Number(profit))} ${asset}; ${counts}`,
     ...positionLines(positions, status),
-    ...firstOf(positions.length === 0 ? [] : hedges.map((hedge) => hedgeStatusText(hedge))),
+    ...firstOf(
+      positions.length === 0
+        ? []
+        : hedges.map((hedge) => hedgeStatusText({ ...hedge, agent: shownName(status, hedge.agent) })),
+    ),
     ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(Number(each.profit))}; ${memberStateText(each)}`)),
     ...firstOf(blocks.map((block) => blockText(block, desk))),
     ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
-  ].map((line) => withShownNames(line, status));
+  ];
 }
 
 /** The strategies' positions. The house has the owner's own coins, and dust. */

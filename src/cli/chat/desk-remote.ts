@@ -72,7 +72,7 @@ export class DeskRemote {
     const lines: string[] = [];
     let isClosing = false;
     for (const position of confirmed) {
-      const name = `${fullName(position)} of ${position.agent}`;
+      const name = `${fullName(position)} of ${position.member ?? position.agent}`;
       const now = positionsOf(status).find((each) => isSamePosition(each, position));
       if (now === undefined) {
         lines.push(`${name} has been closed meanwhile.`);

@@ -6,7 +6,7 @@ import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../live/desk/heartbeat.ts";
 import type { LatchedKill } from "../../live/desk/kill-latch.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
-import type { Block } from "../../desk/model/block-kinds.ts";
+import { type Block, withDesk } from "../../desk/model/block-kinds.ts";
 import { killBlocks } from "../../trading/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
 import { blockLines, statusText } from "./status-text.ts";
@@ -62,7 +62,7 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
 function silentText(folder: DeskFolder, { hangs, exchangeWait, leader, kills }: SilentDesk): string {
   const beat = readHeartbeat(folder);
   const what = hangs
-    ? `${styled("red", "hangs")}: process ${beat?.pid ?? "?"} does not answer. Stop it with: tradeswarm kill --desk ${folder.path}`
+    ? `${styled("red", "hangs")}: process ${beat?.pid ?? "?"} does not answer. Stop it with: ${withDesk("tradeswarm kill", folder.path)}`
     : (exchangeWait ?? `does not run${leader === undefined ? "" : ` here: ${leader} leads`}`);
   const latched = kills.map(
     ({ grade, scope, name, by, at }) => `  ${grade} ${scopeText({ kind: scope, name })}, by ${by} at ${at}`,

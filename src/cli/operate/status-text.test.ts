@@ -103,6 +103,7 @@ test("a swarm's status is one table in cents, and calls a member by its name, ex
   const status: DeskStatus = {
     ...statusOf(world.desks[0], { life: 1, nowNs: world.kernel.nowNs, sessions: [] }),
     profit,
+    profitParts: { total: profit, realized: "-0.9949", unrealized: "-0.5026761", fees: "0.9949", funding: "0" },
     agents: [{ name: agent, strategy: "fade", profit, intents: 2, fills: 1, denied: { collar: 3 }, ended: {} }],
     members: [
       {
@@ -123,7 +124,7 @@ test("a swarm's status is one table in cents, and calls a member by its name, ex
   const text = statusText(status);
   expect(text.match(/P&L/g)).toHaveLength(1);
   expect(text).toMatch(
-    /\n-1\.50 USD\n[^]* due +fills +denied\n +fade +trading +100% +4,998\.50 +-1\.50 +12\.50 +1 +3\n/,
+    /\n-1\.50 USD: realized -0\.99 after costs, open -0\.51\n[^]* due +fills +denied\n +fade +trading +100% +4,998\.50 +-1\.50 +12\.50 +1 +3\n/,
   );
   expect(text).toContain("fade holds 0.01664 BTCUSDT at LOCAL from 60020.66, with no stop");
   expect(text).toContain("reduceOnly agent fade (me)");

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
-import { blockText } from "../../desk/model/block-kinds.ts";
+import { blockText, withDesk } from "../../desk/model/block-kinds.ts";
 import { modelLines } from "../../runs/report/decision-rows.ts";
 import { feedRows } from "../../runs/report/feed-rows.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
@@ -13,10 +13,11 @@ import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
 import { marketName } from "../../agents/market-name.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
-import { shownName, withShownNames } from "../../runs/summary/shown-names.ts";
+import { shownName } from "../../runs/summary/shown-names.ts";
 import { amountDecimals, amountText, statusTable } from "./status-table.ts";
 import { decidedOrderText } from "../../live/desk/latest-orders.ts";
 import { roundedProfit } from "../../runs/summary/desk-profit.ts";
+import { namesOfAgent } from "../../desk/model/agent-names.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -48,19 +49,19 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...busRows(status),
     ...ownDataRows(status),
     ...feedRows(status),
-    ...refusedRows(status),
+    ...refusedRows(status, desk),
   ];
   const held = positionLines(status).map((line) => `  ${line}`);
-  const text = [
+  return [
     `${styled("bold", `Desk ${status.title ?? name}`)}  ${tradingText({ ...status, blocks })}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
     `${styled("bold", amountText(profit, status))} ${asset}${partsText(status)}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...blockLines(blocks, desk),
-    ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
+    ...kills.map((kill) => `  ${styled("red", killText({ ...kill, name: namesOfAgent(status, kill.name).title }))}`),
     ...strayFillLines(status),
     ...alertLines(status),
     ...(status.chatProblems ?? []).map((problem) => `  ${styled("yellow", `warning: ${problem}`)}`),
-    ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see tradeswarm reconcile`)}`),
+    ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see ${commandFor(desk, "reconcile")}`)}`),
     ...modelLines(status).map((line) => `  ${line}`),
     "",
     statusTable(status),
@@ -69,7 +70,6 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...latestOrderLines(status),
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),
   ].join("\n");
-  return withShownNames(text, status);
 }
 
 function partsText(status: DeskStatus): string {
@@ -125,7 +125,7 @@ export function blockLines(blocks: readonly Block[], desk: string | undefined): 
     return `  ${styled(block.waitsFor === "person" ? "red" : "yellow", text)}`;
   });
   const more = blocks.length - lines.length;
-  return more > 0 ? [...lines, `  and ${more} more: see tradeswarm status --json`] : lines;
+  return more > 0 ? [...lines, `  and ${more} more: see ${commandFor(desk, "status --json")}`] : lines;
 }
 
 /** Alerts that last. */
@@ -140,10 +140,15 @@ function alertLines({ alerts }: DeskStatus): readonly string[] {
 }
 
 /** The latest messages of market data that the desk made nothing of, by the numbers under which they can be tried again. */
-function refusedRows({ refusedMessages }: DeskStatus): string[][] {
+function refusedRows({ refusedMessages }: DeskStatus, desk: string | undefined): string[][] {
   if (refusedMessages.length === 0) return [];
   const latest = refusedMessages.slice(-IDS_SHOWN).map(({ number, reason }) => `${number} ${reason}`);
-  return [["refused messages", `${latest.join(", ")}: tradeswarm retry <number>`]];
+  return [
+    [
+      "refused messages",
+      `${latest.join(", ")}: ${commandFor(desk, `retry ${refusedMessages.at(-1)?.number}`)} tries the last one again`,
+    ],
+  ];
 }
 
 /** How far a kill has come. */
@@ -189,6 +194,10 @@ export function heldBackText({ blocks, strategies }: DeskStatus): string | undef
 /** Whether the whole desk may only reduce, and nothing more is stopped. */
 export function isPaused(kills: readonly KillProgress[]): boolean {
   return kills.length > 0 && kills.every(({ scope, grade }) => scope === "portfolio" && grade === "reduceOnly");
+}
+
+function commandFor(desk: string | undefined, words: string): string {
+  return withDesk(`tradeswarm ${words}`, desk);
 }
 
 function unknownText(ids: readonly string[]): string {

@@ -1,7 +1,7 @@
 import { deskDetails } from "../../runs/report/desk-section.ts";
 import { countsText } from "../../runs/report/summary-section.ts";
 import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
-import { withShownNames } from "../../runs/summary/shown-names.ts";
+import { namesOfAgent } from "../../desk/model/agent-names.ts";
 import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { withHolds } from "../../trading/strategy-holds.ts";
@@ -13,14 +13,14 @@ import { styled } from "../shell/terminal.ts";
 export function deskEndingText(desk: DeskSummary): string {
   const denials = desk.agents
     .filter(({ denied }) => Object.keys(denied).length > 0)
-    .map(({ name, denied }) => `  ${name} was denied: ${countsText(denied)}`);
+    .map(({ name, denied }) => `  ${namesOfAgent(desk, name).title} was denied: ${countsText(denied)}`);
   const lines = [
     styled("bold", `Desk ${desk.name}: ${amountText(desk.profit, desk)} ${desk.asset}`),
     statusTable(desk),
     ...denials,
     ...deskDetails(desk).map((table) => tableText(table)),
   ];
-  return withShownNames(lines.join("\n"), desk);
+  return lines.join("\n");
 }
 
 /** Adds what will hold each strategy back at the next start too, which the halt of the shutdown does not. */

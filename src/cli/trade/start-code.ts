@@ -85,7 +85,7 @@ export async function confirmCode(
   try {
     const changed = code.confirm(place, desk);
     if (changed.length > 0)
-      news.push(printable(`the code has changed since the last start, and the new code trades: ${changed.join(", ")}`));
+      news.push(printable(`the code has changed since the last start, and trades as it is now: ${changed.join(", ")}`));
   } catch (error) {
     news.push(`its code could not be kept, so a restart may trade earlier code: ${errorText(error)}`);
   }

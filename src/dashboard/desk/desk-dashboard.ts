@@ -1,5 +1,5 @@
 import { fork } from "node:child_process";
-import { extname } from "node:path";
+import { extname, resolve } from "node:path";
 import { errorText } from "../../core/errors.ts";
 import type { SessionRecorder } from "../../backtest/parity/session-recorder.ts";
 import { smallHeapFlags } from "../../live/desk/small-processes.ts";
@@ -22,7 +22,7 @@ export function serveDesk(
   log: (text: string) => void,
 ): () => Promise<void> {
   const child = fork(MAIN, [JSON.stringify(options)], { execArgv: smallHeapFlags(), stdio: "ignore" });
-  const ended = new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
+  const ended = new Promise((end) => child.on("exit", end).on("error", end));
   child.on("exit", (code) => code && log("the dashboard has failed; the desk trades without"));
   child.on("message", (message: ServerMessage) => {
     if ("log" in message) return log(message.log);
@@ -34,7 +34,8 @@ export function serveDesk(
       const tape = recorder?.written;
       const status: RunStatus = {
         phase: "running",
-        folder: options.folder,
+        // The page prints commands with it, which may be run anywhere.
+        folder: resolve(options.folder),
         pace: 1,
         can: tape === undefined ? ["kill"] : ["kill", "seek"],
         problems: [],
@@ -53,7 +54,7 @@ export function serveDesk(
     // It may still be halting the desk at its venues, which must not be cut short.
     child.unref();
     let timer: NodeJS.Timeout | undefined;
-    await Promise.race([ended, new Promise((resolve) => (timer = setTimeout(resolve, CLOSE_MS_MAX)))]);
+    await Promise.race([ended, new Promise((end) => (timer = setTimeout(end, CLOSE_MS_MAX)))]);
     clearTimeout(timer);
   };
 }

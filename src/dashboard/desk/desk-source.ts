@@ -19,6 +19,8 @@ import { SessionTrades } from "../trades/session-trades.ts";
 import type { DeskCharts } from "./desk-charts.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
 import { earlierStarts } from "./earlier-starts.ts";
+import { flattenAdvice } from "../earlier-commands.ts";
+import type { KillGrade } from "../../desk/model/kill-grade.ts";
 
 const BY = "dashboard";
 const PATIENCE_MS = 2_000;
@@ -33,6 +35,7 @@ export interface DeskMessage {
 
 /** A copy of a desk's view. Commands go through its control socket, so a kill is latched on disk like any other. */
 export class DeskSource implements DashboardSource {
+  readonly hasEarlierServers = true;
   readonly archive: RunArchive | undefined;
   trades: SessionTrades | undefined;
   charts: DeskCharts | undefined;
@@ -148,7 +151,7 @@ export class DeskSource implements DashboardSource {
       }
       if (!this.#isSilent) throw new UserError("the desk took the command, but does not show its effect");
     }
-    if (request.ask === "kill") return this.#haltAtVenues();
+    if (request.ask === "kill") return this.#haltAtVenues(request.grade);
     throw new UserError("the desk does not answer");
   }
 
@@ -164,13 +167,17 @@ export class DeskSource implements DashboardSource {
     return released === undefined || !kills.some((kill) => isHere(kill) && areAlike(kill, released));
   }
 
-  async #haltAtVenues(): Promise<string> {
+  async #haltAtVenues(grade: KillGrade): Promise<string> {
     const { venues, notLatched } = await haltFromOutside(this.#folder, BY);
     const problems = venues.flatMap((halt) => {
       if (halt.kind === "failed") return `${halt.venue} is NOT halted: ${halt.message}.`;
       return halt.resting === 0 ? [] : `${halt.venue} has not confirmed that all orders are gone.`;
     });
     if (notLatched !== undefined) problems.push(`The desk may trade after a restart: ${notLatched}.`);
+    if (grade === "flatten") {
+      const halted = problems.length === 0 ? "All of it was halted at its venues instead, so every" : "Every";
+      problems.push(`${halted} position is still open. ${flattenAdvice(this.#folder.path)}`);
+    }
     if (problems.length > 0) throw new UserError(`The desk did not answer. ${problems.join(" ")}`);
     return "The desk did not answer, so all of it was halted at its venues. Every order is canceled; positions stay open.";
   }

@@ -68,7 +68,9 @@ function whyWaiting({ roster, exposure, scopes, listing, hedges }: RiskDesk, { a
   if (hedges.of(agent, market) !== undefined) return HEDGED;
   const heldLots = exposure.held(agent, market);
   const netLots = exposure.held(scopes.portfolio.row, market);
-  const opposite = roster.agents.filter((_, other) => exposure.held(other, market) * heldLots < 0);
+  const opposite = roster.names
+    .filter((_, other) => exposure.held(other, market) * heldLots < 0)
+    .map(({ shown }) => shown);
   const who = `${opposite.join(" and ")} ${opposite.length === 1 ? "is" : "are"} on the other side`;
   const net = formatOnGrid(netLots, listing.markets[market].listed.instrument.lot);
   if (netLots === 0) return `${who}, and the account is flat`;

@@ -8,7 +8,7 @@ import { accountEquity } from "../risk/contract-margin.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
 import { HALTED, lastTouchTicks, misfitOf, obstacleAt } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
-import { marketText, subjectOf } from "../monitor/market-text.ts";
+import { marketText, aboutPosition } from "../monitor/market-text.ts";
 import { misfitText } from "../model/hedge.ts";
 
 /** A hiccup of a feed is over sooner, and so is a desk's start. */
@@ -54,22 +54,22 @@ export class PairAlerts implements DeskObserver {
     const prices = misfitOf(desk, pair);
     if (prices !== undefined) {
       const why = misfitText({ lead: marketText(desk, lead), hedge: marketText(desk, hedge) }, prices);
-      yield { name: "hedgeWaits", subject: subjectOf(desk, agent, lead), detail: `the pair takes no entries: ${why}` };
+      yield { name: "hedgeWaits", ...aboutPosition(desk, agent, lead), detail: `the pair takes no entries: ${why}` };
     }
     // Whoever has halted both legs knows that they wait.
     const isHalted = [lead, hedge].every((market) => obstacleAt(desk, { agent, market }, nowNs) === HALTED);
     for (const market of [lead, hedge]) {
-      const subject = subjectOf(desk, agent, market);
+      const about = aboutPosition(desk, agent, market);
       const other = marketText(desk, market === lead ? hedge : lead);
       const obstacle = obstacleAt(desk, { agent, market }, nowNs);
       if (obstacle !== undefined && !isHalted)
-        yield { name: "hedgeWaits", subject, detail: `${obstacle}, so the orders and stops of ${other} wait too` };
+        yield { name: "hedgeWaits", ...about, detail: `${obstacle}, so the orders and stops of ${other} wait too` };
       if (desk.exposure.held(agent, market) === 0) continue;
       const move = Math.min(moveToLiquidation(desk, market), moveToEndOfBudget(desk, agent, market));
       if (move >= NEAR) continue;
       const percent = Math.max(0, 100 * move).toFixed(1);
       const detail = `a move of ${percent}% against it would liquidate it, whatever ${other} gains: add margin, or reduce the pair`;
-      yield { name: "liquidationNear", subject, detail };
+      yield { name: "liquidationNear", ...about, detail };
     }
   }
 }

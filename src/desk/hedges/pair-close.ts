@@ -7,7 +7,7 @@ import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import { mayRest, reachAt } from "../model/right-of-way.ts";
-import { marketText, subjectOf } from "../monitor/market-text.ts";
+import { marketText, aboutPosition } from "../monitor/market-text.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 import { isTaking } from "../risk/exit-price.ts";
 import type { CheckedOrder, HedgedPair } from "../risk/hedged-pairs.ts";
@@ -103,7 +103,7 @@ export class PairClose {
     const why = this.#awaitsHedge() ? "has not followed its last step yet" : "offers nothing within `slippage`";
     this.#host.raise({
       name: "exitBlocked",
-      subject: subjectOf(this.#desk, agent, lead),
+      ...aboutPosition(this.#desk, agent, lead),
       detail: `the pair's close waits, because ${marketText(this.#desk, hedge)} ${why}. The desk keeps trying, and stops still work. A flatten closes the pair at any price`,
       isOver: () => this.#blockedSinceNs === undefined || !this.#desk.hedges.all.has(this.#pair),
     });

@@ -17,7 +17,7 @@ import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { HedgeHost } from "./hedge-host.ts";
 import { netAmountOf } from "./pair-text.ts";
-import { marketText, subjectOf } from "../monitor/market-text.ts";
+import { marketText, aboutPosition } from "../monitor/market-text.ts";
 
 /** A desk that is ending has only seconds left to unwind. */
 const SHUTDOWN_NS = 2 * NS_PER_SECOND;
@@ -188,7 +188,7 @@ export class PairWorker {
     const { qty, asset } = netAmountOf(desk, pair);
     this.#host.raise({
       name: "unhedged",
-      subject: subjectOf(desk, pair.agent, pair.lead),
+      ...aboutPosition(desk, pair.agent, pair.lead),
       detail: `the net position is ${qty} ${asset}, and ${marketText(desk, pair[leg])} has not followed in time: ${why}. ${next} is closed as soon as possible`,
       isOver: () => !pair.isLate || !desk.hedges.all.has(pair),
     });

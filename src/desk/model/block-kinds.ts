@@ -1,5 +1,6 @@
 import { shellQuoted } from "../../core/shell-quote.ts";
 import type { DeniedReason } from "./denied-reason.ts";
+import { type About, aboutOf } from "./agent-names.ts";
 
 /** Something that can hold an order back. */
 export interface BlockKind {
@@ -326,7 +327,7 @@ export const BLOCK_KINDS: Readonly<Record<BlockName, BlockKind>> = table;
 export const BLOCK_NAMES = Object.keys(table) as readonly BlockName[];
 
 /** One that holds now. */
-export interface Block extends Pick<BlockKind, "waitsFor" | "cause" | "end"> {
+export interface Block extends About, Pick<BlockKind, "waitsFor" | "cause" | "end"> {
   readonly name: BlockName;
   /** What it holds back. */
   readonly subject: string;
@@ -338,17 +339,23 @@ export interface Block extends Pick<BlockKind, "waitsFor" | "cause" | "end"> {
 /** @param options.args of its command, which is left out without them */
 export function blockOf(
   name: BlockName,
-  subject: string,
+  about: string | (About & Pick<Block, "subject">),
   { detail, args }: { readonly detail?: string | undefined; readonly args?: readonly string[] | undefined } = {},
 ): Block {
   const { cause, waitsFor, end, command } = BLOCK_KINDS[name];
   const line = command !== undefined && args !== undefined && { command: ["tradeswarm", command, ...args].join(" ") };
-  return { name, subject, cause, waitsFor, end, ...(detail !== undefined && { detail }), ...line };
+  const whom = typeof about === "string" ? { subject: about } : { subject: about.subject, ...aboutOf(about) };
+  return { name, ...whom, cause, waitsFor, end, ...(detail !== undefined && { detail }), ...line };
 }
 
 /** @param desk the desk's folder */
 export function blockText({ subject, cause, detail, end, command }: Block, desk?: string): string {
   const why = `${subject}: ${cause}${detail === undefined ? "" : ` (${detail})`}. ${end}`;
   if (command === undefined) return `${why}.`;
-  return `${why}: ${command}${desk === undefined ? "" : ` --desk ${shellQuoted(desk)}`}`;
+  return `${why}: ${withDesk(command, desk)}`;
+}
+
+/** A command for the desk in this folder. Without a folder it works where there is only one desk. */
+export function withDesk(command: string, desk: string | undefined): string {
+  return desk === undefined ? command : `${command} --desk ${shellQuoted(desk)}`;
 }

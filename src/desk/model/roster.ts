@@ -1,4 +1,5 @@
 import { assert } from "../../core/assert.ts";
+import { type AgentNames, namesOfAgent } from "./agent-names.ts";
 
 /** An agent and its strategy. */
 export interface DeskAgent {
@@ -29,8 +30,11 @@ export class Roster {
   readonly strategyOf: readonly number[];
   /** Removed agents. */
   readonly former: ReadonlySet<number>;
+  /** By agent: what people call it. */
+  readonly names: readonly AgentNames[];
 
-  constructor(agents: readonly DeskAgent[], earlier = EMPTY_ROSTER) {
+  /** @param members only of a swarm */
+  constructor(agents: readonly DeskAgent[], earlier = EMPTY_ROSTER, members?: readonly unknown[]) {
     const strategyNames = new Map(agents.map(({ name, strategy }) => [name, strategy]));
     assert(
       strategyNames.size === agents.length && !strategyNames.has("house"),
@@ -45,6 +49,13 @@ export class Roster {
     this.former = new Set(
       [...this.agents.keys()].filter((agent) => agent > 0 && !strategyNames.has(this.agents[agent])),
     );
+    const all = this.agents.map((name, agent) => ({ name, strategy: this.strategies[this.strategyOf[agent]] }));
+    this.names = this.agents.map((name) => namesOfAgent({ agents: all, members }, name));
+  }
+
+  /** The names of an agent of this desk, or of any other. */
+  namesOf(agent: string): AgentNames {
+    return this.names[this.agents.indexOf(agent)] ?? { shown: agent, title: agent };
   }
 }
 

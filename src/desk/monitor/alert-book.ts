@@ -2,6 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { AlertKind, AlertName } from "./alert-kinds.ts";
 import { alertKind } from "./alert-kinds.ts";
+import { type About, aboutOf } from "../model/agent-names.ts";
 
 /** The maximum of active alerts. Further ones are counted and dropped. */
 export const ALERTS_ACTIVE_MAX = 1_000;
@@ -11,7 +12,7 @@ export const ALERTS_ENDED_MAX = 1_000;
 export const SETTLE_NS: Nanos = 30 * NS_PER_SECOND;
 
 /** Something that a person should look at. */
-export interface Alert {
+export interface Alert extends About {
   readonly kind: AlertKind;
   /** A venue, a market or an order. Kind and subject together identify the alert. */
   readonly subject: string;
@@ -36,7 +37,7 @@ interface ActiveAlert extends Alert {
   isInShadow?: boolean;
 }
 
-export interface AlertCause {
+export interface AlertCause extends About {
   readonly name: AlertName;
   readonly subject: string;
   readonly detail: string;
@@ -81,7 +82,8 @@ export class AlertBook {
     return alert?.isOver !== undefined && alert.clearedNs !== undefined;
   }
 
-  raise({ name, subject, detail, isOver, settleNs = SETTLE_NS, isInShadow = false }: AlertCause, nowNs: Nanos): void {
+  raise(cause: AlertCause, nowNs: Nanos): void {
+    const { name, subject, detail, isOver, settleNs = SETTLE_NS, isInShadow = false } = cause;
     const key = `${name} ${subject}`;
     const known = this.#active.get(key);
     const clearedNs = isOver === undefined ? nowNs : undefined;
@@ -98,7 +100,7 @@ export class AlertBook {
     }
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
     const kind = alertKind(name);
-    const begun = { kind, subject, detail, sinceNs: nowNs, count: 1, endedNs: undefined };
+    const begun = { kind, subject, ...aboutOf(cause), detail, sinceNs: nowNs, count: 1, endedNs: undefined };
     this.#active.set(key, { ...begun, clearedNs, isOver, settleNs, ...(isInShadow && { isInShadow }) });
   }
 

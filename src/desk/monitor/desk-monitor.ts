@@ -30,13 +30,14 @@ import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { KillSwitch } from "./kill-switch.ts";
 import { HALTING_VENUE } from "./kill-sources.ts";
 import { Predictions } from "./predictions.ts";
-import { scopeText } from "./scope-text.ts";
+import { scopeTitle } from "./scope-text.ts";
 import { Standings } from "./standings.ts";
 import type { VolatilityHaltSpec } from "./volatility-halts.ts";
 import { VolatilityHalts } from "./volatility-halts.ts";
 import { lossUse } from "../risk/loss-limit.ts";
-import { LOSS_KINDS, LOSS_LIMITS } from "../model/limits.ts";
-import { qtyText, subjectOf } from "./market-text.ts";
+import { LOSS_KINDS } from "../model/limits.ts";
+import { aboutAgent, qtyText, aboutPosition } from "./market-text.ts";
+import { aboutOf } from "../model/agent-names.ts";
 
 /** The share of a loss limit at which an alert is raised. */
 const NEAR = 0.8;
@@ -95,7 +96,7 @@ export class DeskMonitor implements DeskObserver {
     this.health = new HealthWatch({ path, kill, journal, raise: (cause) => this.#raise(cause) }, health);
     this.breakers = new CircuitBreakers({ desk, kill, standings: this.standings, soon, write }, breakers);
     this.#volatilityHalts = new VolatilityHalts({ desk, kill, soon }, volatilityHalts);
-    this.#feedAlerts = new FeedAlerts(desk.listing, (cause) => this.#raise(cause));
+    this.#feedAlerts = new FeedAlerts(desk, (cause) => this.#raise(cause));
     this.#escalation = new Escalation(escalation, (notification) => this.#notify(notification));
   }
 
@@ -179,12 +180,12 @@ export class DeskMonitor implements DeskObserver {
         const { exposure } = path.risk.desk;
         const { agent, market, reason } = alarm;
         const lots = exposure.held(agent, market);
-        const subject = subjectOf(path.risk.desk, agent, market);
+        const about = aboutPosition(path.risk.desk, agent, market);
         // The next position must not keep the alert of this one alive.
         let wasClosed = false;
         const isOver = (): boolean => (wasClosed ||= exposure.held(agent, market) * lots <= 0);
         const detail = `${qtyText(path.risk.desk, market, lots)} are open: ${reason}`;
-        this.#raise({ name: alarm.kind, subject, detail, isOver });
+        this.#raise({ name: alarm.kind, ...about, detail, isOver });
         return;
       }
       case "strayEvent": {
@@ -197,8 +198,8 @@ export class DeskMonitor implements DeskObserver {
         this.agentFailures.set(agent, { message: message.split("\n")[0], untilNs: nowNs() + (restartsNs ?? Infinity) });
         const next =
           restartsNs === undefined ? "it is not started again" : `it starts again after ${formatDuration(restartsNs)}`;
-        const subject = path.risk.desk.roster.agents[agent];
-        const cause = { name: alarm.kind, subject, detail: `${message}; ${next}` };
+        const about = aboutAgent(path.risk.desk.roster, agent);
+        const cause = { name: alarm.kind, ...about, detail: `${message}; ${next}` };
         // An agent that stays out is not back in order until its desk starts again.
         this.#raise(restartsNs === undefined ? { ...cause, isOver: () => false } : cause);
       }
@@ -227,7 +228,8 @@ export class DeskMonitor implements DeskObserver {
       const from = isReached ? use.limit : use.limit * NEAR;
       this.#raise({
         name: isReached ? "lossLimitReached" : "lossNearLimit",
-        subject: `${scopeText(scope)} ${LOSS_LIMITS[kind].money}`,
+        subject: `${kind === "dailyLoss" ? "daily loss" : "drawdown"} of ${scopeTitle(scope)}`,
+        ...aboutOf(scope),
         detail: `${Math.floor((use.found / Math.max(1, use.limit)) * 100)} % of this limit is used`,
         isOver: () => (lossUse(desk, scope, kind)?.found ?? 0) < from,
       });

@@ -9,10 +9,12 @@ import { isByBreaker } from "./circuit-breakers.ts";
 import type { HealthPolicy } from "./health-policy.ts";
 import { FAILING_JOURNAL, HALTING_VENUE, SHUTDOWN } from "./kill-sources.ts";
 import type { KillSwitch } from "./kill-switch.ts";
-import { scopeText } from "./scope-text.ts";
+import { scopeTitle } from "./scope-text.ts";
 import { VOLATILITY_HALT } from "./volatility-halts.ts";
 import { dueSinceNs, venueDueSinceNs } from "./market-pauses.ts";
 import { PriceCoverage } from "./price-coverage.ts";
+import { aboutOf } from "../model/agent-names.ts";
+import { gradeText } from "../model/kill-grade.ts";
 
 /** A desk asks for each pool's book at its start. Until that has come, the pool's data is not whole. */
 const FIRST_BOOK_NS: Nanos = 5 * NS_PER_SECOND;
@@ -171,7 +173,13 @@ export class HealthWatch {
       const ageNs = this.ageNs(number, nowNs);
       if (ageNs > feedAgeNsMax) {
         const isOver = (): boolean => this.ageNs(number, this.#lookedNs ?? nowNs) <= feedAgeNsMax;
-        this.#raise({ name: "feedStale", subject, detail: `no price for ${seconds(ageNs)}`, isOver });
+        this.#raise({
+          name: "feedStale",
+          subject,
+          symbol: listed.instrument.symbol,
+          detail: `no price for ${seconds(ageNs)}`,
+          isOver,
+        });
       }
       if (isStarting && swaps !== undefined) continue;
       if (!references[number].isDegraded || nowNs < dueSinceNs(listing.markets[number], nowNs)) continue;
@@ -179,6 +187,7 @@ export class HealthWatch {
       this.#raise({
         name: "feedDegraded",
         subject,
+        symbol: listed.instrument.symbol,
         detail: "too many of its price updates are late, missing or invalid",
         isOver,
       });
@@ -194,10 +203,10 @@ export class HealthWatch {
         !this.#kill.engaged.some((other) => other.scope === scope && other.by === by && other.grade === grade);
       const name = isByBreaker(by) ? "breakerTripped" : (ALERT_OF[by] ?? "killEngaged");
       // A harder grade at the same scope is news.
-      const subject = `${grade} of ${scopeText(scope)}`;
+      const about = { subject: `${gradeText(grade)} of ${scopeTitle(scope)}`, ...aboutOf(scope) };
       // A volatility halt ends by itself, and may come again at once; all others a person ends.
       const settleNs = by === VOLATILITY_HALT ? SETTLE_NS : 0;
-      this.#raise({ name, subject, detail: `by ${by}`, isOver, settleNs });
+      this.#raise({ name, ...about, detail: `by ${by}`, isOver, settleNs });
       if (nowNs - atNs <= this.#policy.killNsMax) continue;
       const left = (): number => {
         const { pending, unknown } = this.#kill.status(kill);
@@ -206,7 +215,7 @@ export class HealthWatch {
       const orders = left();
       if (orders === 0) continue;
       const detail = `${orders} orders may still be open at the exchange`;
-      this.#raise({ name: "killUnfinished", subject, detail, isOver: () => left() === 0 });
+      this.#raise({ name: "killUnfinished", ...about, detail, isOver: () => left() === 0 });
     }
   }
 }

@@ -7,7 +7,7 @@ import type { OrderRecord } from "../model/order-record.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { AlertCause } from "./alert-book.ts";
-import { qtyText, subjectOf } from "./market-text.ts";
+import { qtyText, aboutPosition } from "./market-text.ts";
 
 /** Deals with what a broker does late: orders that fill after they were given up, and fills that it does not list. */
 export class LateOrders implements DeskObserver {
@@ -34,7 +34,7 @@ export class LateOrders implements DeskObserver {
     const next = hasClosedTooMuch ? ", which the desk is closing" : "";
     this.#raise({
       name: "orderCameLate",
-      subject: subjectOf(risk.desk, agent, market),
+      ...aboutPosition(risk.desk, agent, market),
       detail: `the broker has carried out an order to ${SIDE_NAMES[fill.side]} that was given up; the position is now ${held}${next}`,
     });
   }

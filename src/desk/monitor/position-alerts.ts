@@ -13,7 +13,7 @@ import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
 import { type AlertCause, SETTLE_NS } from "./alert-book.ts";
-import { qtyText, subjectOf } from "./market-text.ts";
+import { qtyText, aboutPosition } from "./market-text.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
 const GRACE_NS = 3 * NS_PER_SECOND;
@@ -51,13 +51,13 @@ export class PositionAlerts implements DeskObserver {
     const before = this.#sinceNs;
     this.#sinceNs = new Map();
     for (const protection of protectionOf(this.#contingent, this.#path)) {
-      const subject = subjectOf(this.#path.risk.desk, protection.agent, protection.market);
+      const about = aboutPosition(this.#path.risk.desk, protection.agent, protection.market);
       for (const { name, detail } of this.#problemsOf(protection, nowNs)) {
-        const key = `${name} ${subject}`;
+        const key = `${name} ${about.subject}`;
         const sinceNs = before.get(key) ?? nowNs;
         this.#sinceNs.set(key, sinceNs);
         if (nowNs - sinceNs < GRACE_NS) continue;
-        const cause = { name, subject, detail, isOver: (): boolean => !this.#sinceNs.has(key) };
+        const cause = { name, ...about, detail, isOver: (): boolean => !this.#sinceNs.has(key) };
         if (name === "stopWaits") this.#tellOnce(cause, sinceNs);
         else this.#raise(cause);
       }
@@ -116,24 +116,24 @@ export class PositionAlerts implements DeskObserver {
   onInternalFill(fill: VenueFill, agent: number, cause: string): void {
     if (agent === HOUSE) return;
     const { market, side, byExchange } = fill;
-    const subject = subjectOf(this.#path.risk.desk, agent, market);
+    const about = aboutPosition(this.#path.risk.desk, agent, market);
     const verb = this.#path.risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0 ? "reopened" : "closed";
     const what = byExchange === undefined ? `${verb} without the desk` : CLOSINGS[byExchange];
     // Under one subject, an alert about a trade by hand would swallow a liquidation that follows it.
-    const changed = byExchange === undefined ? subject : `${subject} (${byExchange})`;
-    if (cause === "outside") this.#tellSum({ name: "accountChanged", subject: changed }, fill, what);
-    if (cause === "dust") this.#tellSum({ name: "dustLeft", subject }, fill, "stay in the account");
+    const changed = byExchange === undefined ? about.subject : `${about.subject} (${byExchange})`;
+    if (cause === "outside") this.#tellSum({ name: "accountChanged", ...about, subject: changed }, fill, what);
+    if (cause === "dust") this.#tellSum({ name: "dustLeft", ...about }, fill, "stay in the account");
   }
 
   /** A position may go in several parts, which are one alert. It has their sum. */
-  #tellSum({ name, subject }: Pick<AlertCause, "name" | "subject">, fill: VenueFill, what: string): void {
-    const key = `${name} ${subject} ${what}`;
+  #tellSum(cause: Omit<AlertCause, "detail">, fill: VenueFill, what: string): void {
+    const key = `${cause.name} ${cause.subject} ${what}`;
     const before = this.#sums.get(key);
     // A trade inside the desk is stamped with the desk's time.
     const nowNs = fill.venueTimeNs;
     const lots = fill.qtyLots + (before !== undefined && nowNs - before.atNs < SETTLE_NS ? before.lots : 0);
     this.#sums.set(key, { lots, atNs: nowNs });
-    this.#raise({ name, subject, detail: `${this.#qtyText(fill.market, lots)} ${what}` });
+    this.#raise({ ...cause, detail: `${this.#qtyText(fill.market, lots)} ${what}` });
   }
 
   #qtyText(market: number, lots: Lots): string {

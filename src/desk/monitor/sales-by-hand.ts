@@ -10,7 +10,7 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { AlertCause } from "./alert-book.ts";
-import { qtyText, subjectOf } from "./market-text.ts";
+import { qtyText, aboutPosition } from "./market-text.ts";
 
 /** A sale has a position's size if it is within this share of it: people round, and forget fees. */
 const SIZE_ERROR = 0.1;
@@ -146,7 +146,7 @@ export class SalesByHand implements DeskObserver, DurableStage {
     const price = formatOnGrid(Math.round(sale.tickLots / sale.lots), tick);
     this.#raise({
       name: "positionRemains",
-      subject: subjectOf(desk, agent, market),
+      ...aboutPosition(desk, agent, market),
       detail:
         `its ${exit} was canceled and ${qtyText(desk, market, sale.lots)} were sold without the desk, but the position and its ${exit} remain, ` +
         `and the ${exit} would sell other coins of the account. If you meant to sell coins of your own, nothing needs doing. If the sale was meant to close the position, this takes it off the desk without selling: ` +

@@ -12,6 +12,7 @@ import { shareChangeOf } from "../order-path/share-changes.ts";
 import { holdersOf, jumpFactor, mayHaveSplit, sharePriceTicks } from "../risk/price-jump.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
+import { aboutMarket } from "./market-text.ts";
 
 /** A real crash must be sold, so a jump waits no longer than this for the account. */
 const WAIT_NS_MAX = 10 * NS_PER_SECOND;
@@ -85,7 +86,7 @@ export class SplitGuard implements DeskObserver {
       if (ratio === false || ratio === undefined) continue;
       const qty = formatOnGrid(Math.floor(addedLots), listed.instrument.lot);
       const detail = `${qty} shares of ${splitText(ratio)} have come only after the desk had traded at the new price. They have no stop, and the loss in its books is false: sell or keep them by hand`;
-      this.#host.raise({ name: "shareSplit", subject: this.#subjectOf(market), detail });
+      this.#host.raise({ name: "shareSplit", ...aboutMarket(this.#desk, market), detail });
     }
   }
 
@@ -152,7 +153,7 @@ export class SplitGuard implements DeskObserver {
     const shares = `from ${formatOnGrid(beforeLots, lot)} to ${formatOnGrid(afterLots, lot)} shares`;
     this.#host.raise({
       name: "shareSplit",
-      subject: this.#subjectOf(market),
+      ...aboutMarket(this.#desk, market),
       detail: `the account has gone ${shares} without a fill, and the price the other way, as in ${splitText(ratio)}. Stops and all other orders there wait. If it is a split, run tradeswarm reconcile --accept`,
       isOver: () => !desk.splits.has(market),
       settleNs: 0,
@@ -217,11 +218,6 @@ export class SplitGuard implements DeskObserver {
 
   #followerOf(market: number): AccountFollower | undefined {
     return this.#path.accounts.followers.get(this.#desk.listing.markets[market].venue);
-  }
-
-  #subjectOf(market: number): string {
-    const { markets, venues } = this.#desk.listing;
-    return `${markets[market].listed.instrument.symbol} at ${venues[markets[market].venue]}`;
   }
 }
 

@@ -35,6 +35,7 @@ export class SplitWatch implements DeskObserver {
         this.#raise({
           name: "splitNear",
           subject,
+          symbol: listed.instrument.symbol,
           detail: `its positions are closed before the split of ${split.day}`,
           isOver,
         });

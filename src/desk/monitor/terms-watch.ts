@@ -86,6 +86,6 @@ export class TermsWatch {
     const subject = `${market.listed.instrument.symbol} at ${listing.venues[market.venue]}`;
     const isOver = (): boolean =>
       name === "marginCall" ? !marginCalls.has(market.number) : this.#positionsIn(market).length === 0;
-    this.#raise?.({ name, subject, detail, isOver });
+    this.#raise?.({ name, subject, symbol: market.listed.instrument.symbol, detail, isOver });
   }
 }

@@ -19,7 +19,8 @@ export class Scopes {
     const every = listing.markets.map(({ number }) => number);
     const all: Scope[] = [];
     const add = (kind: ScopeKind, name: string, row: number, markets: readonly number[]): Scope => {
-      const scope: Scope = { kind, name, number: all.length, row, markets, limits: {} };
+      const { member, symbol, title = name } = namesOfScope(roster, kind, name);
+      const scope: Scope = { kind, name, title, member, symbol, number: all.length, row, markets, limits: {} };
       all.push(scope);
       return scope;
     };
@@ -71,6 +72,12 @@ export class Scopes {
   find(kind: ScopeKind, name: string): Scope | undefined {
     return this.all.find((scope) => scope.kind === kind && scope.name === name);
   }
+}
+
+function namesOfScope(roster: Roster, kind: ScopeKind, name: string): Pick<Scope, "member" | "symbol" | "title"> {
+  if (kind === "agent") return roster.namesOf(name);
+  if (kind === "strategy") return { member: name };
+  return kind === "instrument" ? { symbol: name } : {};
 }
 
 /** Rows of `Exposure`: the agents', then the strategies', then the desk's. */

@@ -31,6 +31,7 @@ export class SwitchAlerts implements DeskObserver {
     this.#raise({
       name: "strategySwitched",
       subject: entry.strategy,
+      member: entry.strategy,
       detail: `it is ${entry.to === "shadow" ? "in shadow" : "switched off"}: ${this.#findingText(entry)}`,
       isOver: () => this.#switches.stateOf(strategy) === "enabled",
       settleNs: 0,

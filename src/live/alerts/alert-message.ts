@@ -1,9 +1,10 @@
 import { ALERT_KINDS } from "../../desk/monitor/alert-kinds.ts";
 import type { Notification } from "../../desk/monitor/escalation.ts";
 import { withoutKnownSecrets } from "../../store/keys/find-secrets.ts";
+import { type About, aboutOf } from "../../desk/model/agent-names.ts";
 
 /** An alert as a webhook or a command gets it. */
-export interface AlertMessage {
+export interface AlertMessage extends About {
   /** The same in every message about one alert, so that a receiver can group them. */
   readonly key: string;
   /** Time of day, as ISO 8601: a message may have to be tried again for a while. */
@@ -36,6 +37,7 @@ export function alertMessage(desk: string, { atNs, state, alert }: Notification,
     alert: name,
     severity,
     subject,
+    ...aboutOf(alert),
     detail: withoutKnownSecrets(detail),
     count,
     sinceSeconds: sinceNs / 1e9,

@@ -21,8 +21,6 @@ export interface AlertSenderOptions {
   /** Shows a line to people. */
   readonly log: (line: string, fields?: object) => void;
   readonly onOutcome: (channel: AlertChannel["kind"], outcome: AlertOutcome) => void;
-  /** Rewrites a line for the log or a chat. Programs get alerts as they are. */
-  readonly forPeople?: (line: string) => string;
   readonly firstPauseMs?: number;
   /** How long messages that wait at the end still have. */
   readonly closingMs?: number;
@@ -60,7 +58,7 @@ export class AlertSender {
     const message = alertMessage(desk, notification, new Date());
     const { to } = notification;
     if (to.kind === "log") {
-      this.#options.log(this.#forPeople(alertLine(message)), message);
+      this.#options.log(alertLine(message), message);
       this.#options.onOutcome("log", "delivered");
       return;
     }
@@ -80,11 +78,7 @@ export class AlertSender {
 
   tell(service: ChatService, item: ChatItem): void {
     this.prepare(service);
-    this.#chats.get(service)?.add({ ...item, text: this.#forPeople(item.text) });
-  }
-
-  #forPeople(line: string): string {
-    return this.#options.forPeople?.(line) ?? line;
+    this.#chats.get(service)?.add(item);
   }
 
   /** Reads a chat's settings. Missing ones are only logged: a watcher that cannot notify must still halt. */

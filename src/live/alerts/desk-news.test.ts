@@ -161,6 +161,6 @@ test("the daily message repeats what still blocks, with the command that ends it
   rig.run(1).kill("reduceOnly").run(40);
   expect(told(": BLOCKED")).toHaveLength(1);
   expect(told("DAILY RESULT")[0]).toContain(
-    `STILL BLOCKED the whole desk: A person or the scenario has stopped trading (reduceOnly). It lasts until you resume: tradeswarm resume --desk ${folder.path}`,
+    `STILL BLOCKED the whole desk: A person or the scenario has stopped trading (reduce only). It lasts until you resume: tradeswarm resume --desk ${folder.path}`,
   );
 });

@@ -20,7 +20,6 @@ import { readNewsMemory, writeNewsMemory } from "./news-memory.ts";
 import type { PositionChange } from "./position-changes.ts";
 import { PositionChanges } from "./position-changes.ts";
 import { decimalsToShow } from "../../runs/summary/grouped.ts";
-import { lineWithShownNames } from "../../runs/summary/shown-names.ts";
 import { printable } from "../../core/printable.ts";
 import { memberStateText, summarizeMembers, weightText } from "../../runs/summary/swarm-summary.ts";
 import type { FundingShare } from "../../desk/model/funding.ts";
@@ -108,7 +107,7 @@ export class DeskNews implements DeskObserver {
   }
 
   #logTrade(text: string): void {
-    if (this.#options.title !== undefined) this.#options.log(printable(lineWithShownNames(text, this.#desk.roster)));
+    if (this.#options.title !== undefined) this.#options.log(printable(text));
   }
 
   #tellTrades(): void {
@@ -211,7 +210,7 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   const onGrid = (value: number, grid = instrument.tick): string =>
     formatOnGrid(Math.round(value / Number(grid.text)), grid);
   const verb = first.side === "buy" ? "bought" : "sold";
-  const deal = `${first.agent} ${verb} ${onGrid(qty, instrument.lot)} ${first.instrument} at ${onGrid(notional / qty)} on ${first.venue}`;
+  const deal = `${options.roster.namesOf(first.agent).shown} ${verb} ${onGrid(qty, instrument.lot)} ${first.instrument} at ${onGrid(notional / qty)} on ${first.venue}`;
   const held = heldQty === 0 ? "now flat" : `now holds ${onGrid(heldQty, instrument.lot)}`;
   if (isExit) {
     const { byExchange, exit, tag = "order" } = first;
@@ -234,7 +233,7 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
 
 function lateFundingText({ agent, instrument, venue, amount }: FundingPaid, { options }: Desk): string {
   const { code } = options.listing.assets.assets[options.reportingAsset];
-  return `FUNDING ${agent} ${instrument} on ${venue}; ${signed(-amount)} ${code}, which belongs to a trade that is already closed`;
+  return `FUNDING ${options.roster.namesOf(agent).shown} ${instrument} on ${venue}; ${signed(-amount)} ${code}, which belongs to a trade that is already closed`;
 }
 
 function signed(amount: number): string {

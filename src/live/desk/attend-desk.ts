@@ -233,7 +233,8 @@ async function lastOrders(
   );
   const left = execution.orders.working.map(({ clientOrderId }) => clientOrderId);
   if (left.length > 0) log(`no venue has confirmed that these orders are gone: ${left.join(", ")}`);
-  for (const hedge of hedgesOf(risk.desk)) log(hedgeStatusText(hedge));
+  for (const hedge of hedgesOf(risk.desk))
+    log(hedgeStatusText({ ...hedge, agent: desk.roster.namesOf(hedge.agent).shown }));
 }
 
 function isPlacingStops({ path, agents }: Desk): boolean {

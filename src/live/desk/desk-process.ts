@@ -23,7 +23,6 @@ import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import { canKeepTail } from "../../store/desk-journal/journal-tail.ts";
 import type { Timing } from "./timed-actor.ts";
 import { TimedActor } from "./timed-actor.ts";
-import { lineWithShownNames } from "../../runs/summary/shown-names.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import type { SessionRecorderOptions } from "../../backtest/parity/session-recorder.ts";
 import { SessionRecorder } from "../../backtest/parity/session-recorder.ts";
@@ -141,7 +140,7 @@ export class DeskProcess {
     });
     const { kernel } = this.standalone;
     this.#outside = new Outside({ ...services, ...venues.services });
-    desk.record.noticeListeners.add((text) => log(lineWithShownNames(text, desk.roster)));
+    desk.record.noticeListeners.add((text) => log(text));
     this.#driver = new WallDriver(kernel, { clock: systemClock, originMs, outside: this.#outside });
     this.#lines = venues.openLines({
       standalone: this.standalone,

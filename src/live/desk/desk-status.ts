@@ -1,7 +1,7 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
-import type { KillGrade } from "../../desk/model/kill-grade.ts";
+import { type KillGrade, strictestKillOf } from "../../desk/model/kill-grade.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
@@ -23,6 +23,7 @@ import { type HedgeStatus, hedgesOf } from "./hedges-status.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 import { type DeskProfit, deskProfitOf } from "../../runs/summary/desk-profit.ts";
 import type { DecidedOrder } from "./latest-orders.ts";
+import { type About, aboutOf } from "../../desk/model/agent-names.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -67,6 +68,8 @@ export interface DeskStatus extends DeskSummary {
   readonly alerts: readonly (DeskAlertSummary & { readonly isFading?: boolean })[];
   /** Why it is not trading. */
   readonly blocks: readonly Block[];
+  /** The hardest grade among the kills of the whole desk. Desks of release 0.4.0 and before do not tell it. */
+  readonly strictestKill?: KillGrade | null;
   readonly kills: readonly KillProgress[];
   /** Of the scopes with a drawdown limit, or else of the portfolio. */
   readonly peaks: readonly PeakStatus[];
@@ -94,7 +97,7 @@ export interface StrayFill {
 }
 
 /** A kill that holds, and how far it has come. */
-export interface KillProgress {
+export interface KillProgress extends About {
   readonly scope: ScopeKind;
   readonly name: string;
   readonly grade: KillGrade;
@@ -167,11 +170,13 @@ export function statusOf(
         clientOrderId: fill.clientOrderId,
       };
     }),
+    strictestKill: strictestKillOf(desk.kill.engaged.map(({ scope, grade }) => ({ scope: scope.kind, grade }))),
     kills: desk.kill.engaged.map((kill) => {
       const { gone, pending, unknown, open } = desk.kill.status(kill);
       return {
         scope: kill.scope.kind,
         name: kill.scope.name,
+        ...aboutOf(kill.scope),
         grade: kill.grade,
         by: kill.by,
         gone,

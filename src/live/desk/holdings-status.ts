@@ -14,6 +14,8 @@ import { type OrderAtDesk, ordersAtDesk } from "../../trading/orders-at-desk.ts"
 /** An agent's position and its exits, in decimal text. */
 export interface HoldingStatus {
   readonly agent: string;
+  /** The member that the agent trades for, where people know it by that name. */
+  readonly member?: string;
   readonly venue: string;
   readonly symbol: string;
   readonly qty: string;
@@ -153,7 +155,7 @@ function lossText(desk: Desk, { agent, market, side, qtyLots }: AgentLoss): stri
   const { exposure, listing, references } = desk.path.risk.desk;
   const { symbol, tick, lot } = listing.markets[market].listed.instrument;
   const heldLots = exposure.closable(agent, market, side);
-  const closes = `closes ${formatOnGrid(qtyLots, lot)} of the ${formatOnGrid(heldLots, lot)} ${symbol} of ${desk.roster.agents[agent]} in the books`;
+  const closes = `closes ${formatOnGrid(qtyLots, lot)} of the ${formatOnGrid(heldLots, lot)} ${symbol} of ${desk.roster.names[agent].shown} in the books`;
   const protection = protectionOf(desk.agents.contingent, desk.path).find(
     (each) => each.agent === agent && each.market === market,
   );
@@ -175,7 +177,7 @@ export function holdingText(holding: HoldingStatus, loneTarget?: string): string
 function positionText(holding: HoldingStatus): string {
   const { agent, qty, symbol, venue, entryPrice, stopPrices, targetPrices, restingQty, problem } = holding;
   const target = targetPrices.length === 0 ? "" : `, take-profit ${targetPrices.join(" and ")}`;
-  const held = `${agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
+  const held = `${holding.member ?? agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
   if (stopPrices.length === 0) return `${held}, with no stop`;
   const stop = `stop ${stopPrices.join(" and ")}${holding.stopQty === undefined ? "" : `, for only ${holding.stopQty},`}`;
   const place = holding.isPaper === true ? "in the paper account" : "at the exchange";
@@ -213,7 +215,9 @@ function namesOf(
   { roster, options: { listing } }: Desk,
   agent: number,
   market: number,
-): Pick<HoldingStatus, "agent" | "venue" | "symbol"> {
+): Pick<HoldingStatus, "agent" | "member" | "venue" | "symbol"> {
   const { venue, listed } = listing.markets[market];
-  return { agent: roster.agents[agent], venue: listing.venues[venue], symbol: listed.instrument.symbol };
+  const { shown } = roster.names[agent];
+  const member = shown !== roster.agents[agent] && { member: shown };
+  return { agent: roster.agents[agent], ...member, venue: listing.venues[venue], symbol: listed.instrument.symbol };
 }

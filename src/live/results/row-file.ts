@@ -33,16 +33,15 @@ export class RowFile<Row> {
   /** Creates the file, or cuts off a line that a crash left incomplete. @returns its last lines */
   recover(): readonly string[] {
     return this.#withFile((file, size) => {
-      const start = Math.max(0, size - TAIL_BYTES);
-      const tail = Buffer.alloc(size - start);
-      readSync(file, tail, 0, tail.length, start);
-      const end = tail.lastIndexOf("\n") + 1;
-      ftruncateSync(file, start + end);
-      return tail
-        .toString("utf8", 0, end)
-        .split("\n")
-        .slice(start === 0 ? 0 : 1, -1);
+      const { lines, end } = tailOf(file, size);
+      ftruncateSync(file, end);
+      return lines;
     });
+  }
+
+  /** Its last whole lines. Another process may be appending to it. */
+  lastLines(): readonly string[] {
+    return existsSync(this.#path) ? this.#withFile(tailOf).lines : [];
   }
 
   add(row: Row): void {
@@ -108,4 +107,14 @@ export class RowFile<Row> {
       closeSync(file);
     }
   }
+}
+
+/** @returns the last whole lines, and the offset at which they end */
+function tailOf(file: number, size: number): { readonly lines: readonly string[]; readonly end: number } {
+  const start = Math.max(0, size - TAIL_BYTES);
+  const tail = Buffer.alloc(size - start);
+  readSync(file, tail, 0, tail.length, start);
+  const end = tail.lastIndexOf("\n") + 1;
+  const lines = tail.toString("utf8", 0, end).split("\n");
+  return { lines: lines.slice(start === 0 ? 0 : 1, -1), end: start + end };
 }

@@ -28,6 +28,7 @@ import { summarizeMembers } from "../summary/swarm-summary.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
 import { addedCounts } from "../../trading/desk-record.ts";
 import { deskProfitOf } from "../summary/desk-profit.ts";
+import { aboutOf } from "../../desk/model/agent-names.ts";
 
 export const BOOK_LEVELS = 10;
 
@@ -75,15 +76,26 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
       const { gone, pending, unknown, open } = desk.kill.status(kill);
       const { scope, grade, by } = kill;
       const symbols = open.map((market) => listing.markets[market].listed.instrument.symbol);
-      return { scope: scope.kind, name: scope.name, grade, by, gone, pending: pending + unknown.length, open: symbols };
+      return {
+        scope: scope.kind,
+        name: scope.name,
+        ...aboutOf(scope),
+        grade,
+        by,
+        gone,
+        pending: pending + unknown.length,
+        open: symbols,
+      };
     }),
     ...(blocks.length > 0 && { blocks }),
-    alerts: Array.from(monitor.alerts.active, ({ kind, subject, detail, sinceNs }) => ({
+    alerts: Array.from(monitor.alerts.active, ({ kind, subject, detail, sinceNs, ...about }) => ({
       alert: kind.name,
       severity: kind.severity,
       subject,
+      ...aboutOf(about),
       detail,
       sinceNs,
+      ...(monitor.alerts.isFading(kind.name, subject) && { isFading: true }),
     })),
     // A desk has no clock before its first event.
     feeds: (desk.context === undefined ? [] : desk.ingest.reports()).map(({ name, messages, gaps, delayNs }) => ({

@@ -92,6 +92,7 @@ export class DashboardFeed {
     this.#marks.watch(desk);
     this.charts.watch(desk);
     this.#swarm.watch(desk.options.peers);
+    this.#swarm.name(desk.roster);
   }
 
   /** Call it between two events, and serialize the result before the next one. */

@@ -1,7 +1,7 @@
 import type { Alert } from "../../desk/monitor/alert-book.ts";
 import type { KillOrigin } from "../../desk/monitor/kill-sources.ts";
 import { isReleasedBy } from "../../desk/monitor/kill-switch.ts";
-import { scopeText } from "../../desk/monitor/scope-text.ts";
+import { scopeText, scopeTitle } from "../../desk/monitor/scope-text.ts";
 import type { FaultDirective } from "../../network/faults/fault.ts";
 import { faultEndNs } from "../../network/faults/fault.ts";
 import { type NetworkAlert, type NetworkAlerts, raisesAlert } from "../../network/faults/network-alerts.ts";
@@ -9,6 +9,9 @@ import type { Desk } from "../../trading/desk.ts";
 import type { TwinStress } from "../summary/twin-stresses.ts";
 import type { Draft, HistoryTables } from "./history-tables.ts";
 import type { MarkRow } from "./state.ts";
+import { aboutOf } from "../../desk/model/agent-names.ts";
+import { gradeText } from "../../desk/model/kill-grade.ts";
+import type { Subject } from "../../desk/monitor/market-text.ts";
 
 /** Keeps the spans of the timeline: kills, alerts, trading halts, network faults and a twin's stresses. */
 export class Marks {
@@ -35,11 +38,10 @@ export class Marks {
     desk.kill.listeners.add((entry) => {
       const scope = scopeText({ kind: entry.scope, name: entry.name });
       if (entry.kind === "killEngaged") {
-        kills.set(this.#begin("kill", `${desk.name}: ${entry.grade} ${scope}, by ${entry.by}`), {
-          scope,
-          by: entry.by,
-          grade: entry.grade,
-        });
+        const { grade, by } = entry;
+        const whom = desk.path.risk.desk.scopes.find(entry.scope, entry.name);
+        const label = `${desk.name}: ${gradeText(grade)} ${whom === undefined ? scope : scopeTitle(whom)}, by ${by}`;
+        kills.set(this.#table.add({ kind: "kill", label, ...aboutOf(whom ?? {}), endNs: null }), { scope, by, grade });
         return;
       }
       for (const [row, kill] of kills)
@@ -49,7 +51,7 @@ export class Marks {
     desk.observers.add({
       onValued: () => {
         for (const alert of desk.monitor.alerts.active)
-          if (!alerts.has(alert)) alerts.set(alert, this.#begin("alert", `${alert.kind.name} ${alert.subject}`));
+          if (!alerts.has(alert)) alerts.set(alert, this.#beginAlert(alert.kind.name, alert));
         for (const [alert, row] of alerts) if (alert.endedNs !== undefined && alerts.delete(alert)) this.#end(row);
       },
     });
@@ -63,7 +65,7 @@ export class Marks {
   followAlerts(): void {
     if (this.#changedAlerts.size === 0) return;
     for (const alert of this.#changedAlerts) {
-      const row = this.#alertRows.get(alert) ?? this.#begin("alert", `${alert.alert} ${alert.subject}`, alert.sinceNs);
+      const row = this.#alertRows.get(alert) ?? this.#beginAlert(alert.alert, alert, alert.sinceNs);
       if (alert.endedNs === null) this.#alertRows.set(alert, row);
       else {
         this.#alertRows.delete(alert);
@@ -113,6 +115,10 @@ export class Marks {
 
   #begin(kind: MarkRow["kind"], label: string, timeNs?: number): Draft<MarkRow> {
     return this.#table.add({ kind, label, endNs: null }, timeNs);
+  }
+
+  #beginAlert(alert: string, about: Subject, timeNs?: number): Draft<MarkRow> {
+    return this.#table.add({ kind: "alert", alert, label: about.subject, ...aboutOf(about), endNs: null }, timeNs);
   }
 
   #end(row: Draft<MarkRow>, endNs = this.#kernel.nowNs): void {

@@ -38,5 +38,6 @@ export function askerOf(order: Pick<Intent, "label" | "part" | "timeInForce">): 
 /** What follows "asked for by". */
 export function askerText(askedBy: string): string {
   if (/^target\d+$/.test(askedBy)) return askedBy.replace("target", "take-profit ");
-  return TEXTS.get(askedBy) ?? (askedBy.startsWith("flatten ") ? `a ${askedBy}` : `the desk (${askedBy})`);
+  const flattener = /^flatten by (.+)/.exec(askedBy)?.[1];
+  return TEXTS.get(askedBy) ?? (flattener === undefined ? `the desk (${askedBy})` : `a flatten (${flattener})`);
 }

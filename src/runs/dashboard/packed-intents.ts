@@ -66,7 +66,7 @@ export class PackedIntents implements RowSource<IntentRow> {
     if (outcome.kind !== "denied") this.#numbers[place * FIELDS + Field.order] = outcome.order.plan.number;
     this.#askers[place] = askerOf(intent);
     this.#purposes[place] = purposeOf(intent);
-    this.#objections[place] = this.#objectionIn(outcome);
+    this.#objections[place] = this.#objectionIn(outcome, intent.market);
     this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
     return id;
   }
@@ -177,15 +177,15 @@ export class PackedIntents implements RowSource<IntentRow> {
     };
   }
 
-  #objectionIn(outcome: IntentOutcome): Objection | null {
+  #objectionIn(outcome: IntentOutcome, market: number): Objection | null {
     const { risk } = this.#path;
     if (outcome.kind === "denied") {
       const { reason: rule, finding } = outcome;
-      return { verdict: "denied", rule, explanation: explanation(risk.desk, rule, finding) };
+      return { verdict: "denied", rule, explanation: explanation(risk.desk, rule, finding, market) };
     }
     const rule = outcome.clampedBy;
     if (rule === undefined) return null;
-    return { verdict: "cut", rule, explanation: explanation(risk.desk, rule, risk.lastFinding) };
+    return { verdict: "cut", rule, explanation: explanation(risk.desk, rule, risk.lastFinding, market) };
   }
 }
 

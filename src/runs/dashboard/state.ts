@@ -12,6 +12,7 @@ import type { ForecastStanding } from "../../trading/forecast-watch.ts";
 import type { Held } from "../../trading/strategy-holds.ts";
 import type { MemberSummary } from "../summary/swarm-summary.ts";
 import type { DeskProfit } from "../summary/desk-profit.ts";
+import type { About } from "../../desk/model/agent-names.ts";
 
 /** Exact decimal text, such as "-109.82". */
 export type Money = string | null;
@@ -86,6 +87,8 @@ export interface CommandStatus {
   readonly detail: string;
   /** The share of a fork that is done, while it runs. */
   readonly progress?: number;
+  /** When it got this state, in Unix milliseconds. */
+  readonly atMs?: number;
 }
 
 export interface Moment {
@@ -307,7 +310,7 @@ export interface LimitView extends ScopeName {
   readonly share: number | null;
 }
 
-export interface KillView extends ScopeName {
+export interface KillView extends ScopeName, About {
   readonly grade: KillGrade;
   readonly by: string;
   /** Orders whose cancel is confirmed, and those still unconfirmed. */
@@ -317,12 +320,14 @@ export interface KillView extends ScopeName {
   readonly open: readonly string[];
 }
 
-export interface AlertView {
+export interface AlertView extends About {
   readonly alert: string;
   readonly severity: string;
   readonly subject: string;
   readonly detail: string;
   readonly sinceNs: number;
+  /** Set while its cause is gone, and it lasts only in case that comes back. */
+  readonly isFading?: boolean;
 }
 
 /** Each table is in order of `id`, and holds its latest `ROWS_MAX` rows. Earlier rows are reached by seeking. */
@@ -416,9 +421,10 @@ export interface DecisionRow extends Row {
   readonly record: DecisionRecord;
 }
 
-export interface MarkRow extends Row {
+export interface MarkRow extends Row, About {
   readonly kind: "fault" | "halt" | "kill" | "alert";
-  /** Of an alert: its name, a space, and its subject. */
+  /** Of an alert: its name. Its label is then its subject. */
+  readonly alert?: string;
   readonly label: string;
   /** Whether it is a fault that an alert tells of as well. */
   readonly hasAlert?: boolean;

@@ -8,6 +8,8 @@ import type { Draft } from "./history-tables.ts";
 import { messageSentence, signalSentence, type Speaker } from "./message-sentence.ts";
 import type { RunInfo } from "./state.ts";
 import type { SwarmView, Talk } from "./swarm-state.ts";
+import { aboutOf, type AgentNames } from "../../desk/model/agent-names.ts";
+import type { Roster } from "../../desk/model/roster.ts";
 
 /** These keep the updates of a large swarm small. */
 const TALKS_MAX = 300;
@@ -22,6 +24,7 @@ export class SwarmLog implements SwarmWitness {
   readonly #markets: RunInfo["markets"];
   /** By the name of a group. */
   readonly #speakers: ReadonlyMap<string, Speaker>;
+  readonly #names = new Map<string, AgentNames>();
   readonly #routers = new Set<PeerRouter>();
   readonly #talks = new Map<string, Draft<Talk>>();
   /** By receiver: what it was last told in one event; without a talk, if there was no room for one. */
@@ -47,13 +50,20 @@ export class SwarmLog implements SwarmWitness {
     this.#routers.add(router);
   }
 
+  /** From now on, sentences call this desk's agents as people do. */
+  name({ agents, names }: Roster): void {
+    for (const [agent, name] of agents.entries()) this.#names.set(name, names[agent]);
+  }
+
   onTold(message: Parameters<SwarmWitness["onTold"]>[0]): void {
     const speaker = this.#speakers.get(groupNameOf(message.from));
-    this.#add(message, () => messageSentence(message, speaker));
+    this.#add(message, () => messageSentence({ ...message, from: this.#shown(message.from) }, speaker));
   }
 
   onSignal({ from, to, signal }: Parameters<SwarmWitness["onSignal"]>[0]): void {
-    this.#add({ from, to, type: signal.name }, () => signalSentence(from, signal, this.#marketOf(signal.market)));
+    this.#add({ from, to, type: signal.name }, () =>
+      signalSentence(this.#shown(from), signal, this.#marketOf(signal.market)),
+    );
   }
 
   /** Counts an order for the message or signal that its agent is handling. @returns that one's sentence, if any */
@@ -97,12 +107,25 @@ export class SwarmLog implements SwarmWitness {
       this.#heard.set(to, say);
       return;
     }
-    const talk = this.#talks.get(key) ?? { from, to, type, text: "", count: 0, orders: 0, timeNs: 0 };
+    const talk = this.#talks.get(key) ?? {
+      from,
+      to,
+      type,
+      ...aboutOf(this.#names.get(from) ?? {}),
+      text: "",
+      count: 0,
+      orders: 0,
+      timeNs: 0,
+    };
     talk.count++;
     talk.timeNs = this.#kernel.nowNs;
     talk.text = shortened(say(), TEXT_CHARS_MAX);
     this.#talks.set(key, talk);
     this.#heard.set(to, talk);
+  }
+
+  #shown(agent: string): string {
+    return this.#names.get(agent)?.title ?? agent;
   }
 
   #marketOf({ venue, symbol }: Readonly<Partial<Record<"venue" | "symbol", string | undefined>>>): Speaker["market"] {

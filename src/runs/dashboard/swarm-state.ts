@@ -1,3 +1,5 @@
+import type { About } from "../../desk/model/agent-names.ts";
+
 /** What the agents of a run have told and think of each other. */
 export interface SwarmView {
   /** For each sender, receiver and type: how many messages, and the last one as a sentence. */
@@ -10,7 +12,8 @@ export interface SwarmView {
   readonly shares: readonly { agent: string; deals: number; tickLots: number }[];
 }
 
-export interface Talk extends Readonly<Record<"from" | "to" | "type" | "text", string>> {
+/** Its member and symbol are the sender's. */
+export interface Talk extends About, Readonly<Record<"from" | "to" | "type" | "text", string>> {
   readonly count: number;
   /** Orders that the receiver sent while it handled these messages. */
   readonly orders: number;

@@ -3,6 +3,7 @@ import type { DecisionTotals } from "../../trading/decision-log.ts";
 import { countsText, countText } from "./summary-section.ts";
 import { deskAdvisers } from "../performance/sources/desk-details.ts";
 import type { DeskSummary } from "../summary/desk-summary.ts";
+import { namesOfAgent } from "../../desk/model/agent-names.ts";
 
 export function modelText({
   model,
@@ -51,5 +52,8 @@ export function modelLines(desk: Pick<DeskSummary, "agents" | "aiTraders">): str
     const cost = costUsd === null ? "price unknown" : `${costUsd.toFixed(4)} USD`;
     return `adviser ${name}: ${model}; ${countText(answered)} answered, ${countText(questions - answered)} got otherwise; ${cost}`;
   });
-  return [...traders.map((each) => `${each.agent}: ${modelText(each)}; rung: ${each.rung}`), ...ofAdvisers];
+  return [
+    ...traders.map((each) => `${namesOfAgent(desk, each.agent).title}: ${modelText(each)}; rung: ${each.rung}`),
+    ...ofAdvisers,
+  ];
 }

@@ -13,6 +13,7 @@ import { ensembleTables } from "./ensemble-tables.ts";
 import type { TextTable } from "./table.ts";
 import { advisersTable } from "../performance/findings/advisers.ts";
 import { deskAdvisers } from "../performance/sources/desk-details.ts";
+import { namesOfAgent } from "../../desk/model/agent-names.ts";
 
 /** Where a desk ran: in a simulation, or by itself on paper or live. */
 type Setting = "simulation" | "real";
@@ -43,7 +44,7 @@ export function deskSection(desk: DeskSummary, setting: Setting = "real"): Summa
 /** The tables that do not divide its profit: models, large orders, checks and alerts. */
 export function deskDetails(desk: DeskSummary, setting: Setting = "real"): TextTable[] {
   const executions = desk.executions.map((each) => [
-    each.agent,
+    namesOfAgent(desk, each.agent).title,
     each.algorithm,
     countText(each.filledLots),
     countText(each.orderedLots),
@@ -53,7 +54,11 @@ export function deskDetails(desk: DeskSummary, setting: Setting = "real"): TextT
   const traders = (desk.aiTraders ?? []).filter(({ adviser }) => adviser === undefined);
   const advisers = advisersTable(deskAdvisers([desk]));
   const tables: readonly TextTable[] = [
-    { head: [], rows: traders.flatMap(decisionRows), align: "left" },
+    {
+      head: [],
+      rows: traders.flatMap((each) => decisionRows({ ...each, agent: namesOfAgent(desk, each.agent).title })),
+      align: "left",
+    },
     { head: advisers.head.with(0, "adviser"), rows: advisers.rows },
     { head: ["", "algorithm", "filled", "of", "slippage", "shortfall"], rows: executions },
     { head: [], rows: factsOf(desk, setting), align: "left" },
@@ -69,7 +74,7 @@ function factsOf(desk: DeskSummary, setting: Setting): readonly (readonly string
       `${grouped(each.gain)} ${desk.asset} on ${legsText(each)}. ${each.assumes}`,
     ]),
     ...desk.agents.flatMap(({ name, cut }) =>
-      cut === undefined ? [] : [["orders cut", `${name}: ${countsText(cut)}`]],
+      cut === undefined ? [] : [["orders cut", `${namesOfAgent(desk, name).title}: ${countsText(cut)}`]],
     ),
     ...Object.entries(desk.notices ?? {}).map(([text, count]) => [
       "note",
@@ -83,7 +88,7 @@ function factsOf(desk: DeskSummary, setting: Setting): readonly (readonly string
       .filter(({ by }) => by !== ALLOCATED)
       .map(({ atNs, by, scope, of, limit, before, value }) => [
         "limit changed",
-        `${timeText(atNs)} by ${by}: ${limit} of ${scopeText({ kind: scope, name: of })} from ${before} to ${value}`,
+        `${timeText(atNs)} by ${by}: ${limit} of ${scopeText({ kind: scope, name: namesOfAgent(desk, of).title })} from ${before} to ${value}`,
       ]),
     ["alert notifications", notificationsText(desk, setting)],
     ...auditRows(desk.audit),

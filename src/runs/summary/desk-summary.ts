@@ -18,6 +18,7 @@ import { summarizeEnsemble } from "./ensemble-summary.ts";
 import { type LockedIn, lockedInOf } from "./locked-in.ts";
 import { type MemberSummary, summarizeMembers } from "./swarm-summary.ts";
 import type { AgentCounts } from "../../trading/desk-record.ts";
+import { type About, aboutOf } from "../../desk/model/agent-names.ts";
 
 /** What a desk came to. Amounts are decimal text in the asset in which it reports. */
 export interface DeskSummary extends FeedsSummary, EnsembleSummary {
@@ -68,7 +69,7 @@ export interface DeskStrategySummary extends Held {
   readonly errorRatePercent: number | undefined;
 }
 
-export interface DeskAlertSummary {
+export interface DeskAlertSummary extends About {
   readonly alert: string;
   readonly severity: string;
   readonly subject: string;
@@ -177,7 +178,7 @@ export function summarizeDesk(
   };
 }
 
-function summarizeAlert({ kind, subject, detail, sinceNs, endedNs, count }: Alert): DeskAlertSummary {
+function summarizeAlert({ kind, subject, detail, sinceNs, endedNs, count, ...about }: Alert): DeskAlertSummary {
   const { name: alert, severity, runbook } = kind;
-  return { alert, severity, subject, detail, sinceNs, endedNs: endedNs ?? null, count, runbook };
+  return { alert, severity, subject, ...aboutOf(about), detail, sinceNs, endedNs: endedNs ?? null, count, runbook };
 }

@@ -4,7 +4,7 @@ import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import { goingTicks } from "../../desk/model/going-price.ts";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
-import { subjectOf } from "../../desk/monitor/market-text.ts";
+import { aboutPosition } from "../../desk/monitor/market-text.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { worthAt } from "../../desk/risk/budget.ts";
@@ -135,7 +135,7 @@ export class BudgetMargins implements DeskObserver {
     alerts.raise(
       {
         name: "marginCall",
-        subject: subjectOf(desk, agent, market),
+        ...aboutPosition(desk, agent, market),
         detail: `${money(equityUnits)} is left of the budget, and the maintenance margin is ${money(marginUnits)}`,
         isOver: () => (wasClosed ||= desk.exposure.held(agent, market) * lots <= 0),
       },

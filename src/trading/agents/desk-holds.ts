@@ -62,7 +62,7 @@ export class DeskHolds implements DurableStage {
       this.#given.set(base, qtyOf(market, gift.qtyLots));
       path.transfer({ cause: "holds", seller: HOUSE, ...gift });
       record.notice(
-        `${options.roster.agents[agent]} starts with ${qty} ${base} of the account, at ${priceOf(market, priceTicks)}`,
+        `${options.roster.names[agent].shown} starts with ${qty} ${base} of the account, at ${priceOf(market, priceTicks)}`,
       );
     }
     return true;

@@ -2,6 +2,7 @@ import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import { ageText } from "../own-data/series-watch.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import { aboutAgent } from "../../desk/monitor/market-text.ts";
 
 /** Tells people when a strategy holds a position and cannot decide, because its past bars could not be had. */
 export class WarmUpWatch implements DeskObserver {
@@ -19,7 +20,7 @@ export class WarmUpWatch implements DeskObserver {
       if (leftMs === 0) continue;
       const cause = {
         name: "positionUnattended",
-        subject: this.#desk.options.roster.agents[agent],
+        ...aboutAgent(this.#desk.options.roster, agent),
         detail: `it lacks past bars, and will not decide for about ${ageText(leftMs)} of trading time; its stops and targets work meanwhile`,
         isOver: (): boolean => this.#leftMsOf(agent) === 0,
         settleNs: 0,

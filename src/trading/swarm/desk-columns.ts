@@ -99,7 +99,9 @@ export class DeskColumns implements DurableStage {
       if (series.kept.rows.length > 0) continue;
       const plotted = [...(this.#plotsOf(publisher)?.keys() ?? [])];
       const others = plotted.length === 0 ? "" : `; that member plots ${namesText(plotted)}`;
-      record.notice(`${options.roster.agents[reader]}: the column ${series.kept.key.name} has no value yet${others}`);
+      record.notice(
+        `${options.roster.names[reader].title}: the column ${series.kept.key.name} has no value yet${others}`,
+      );
     }
   }
 

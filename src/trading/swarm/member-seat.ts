@@ -126,7 +126,7 @@ export class MemberSeat {
     this.#held = undefined;
     for (const publisher of this.#latePublishers(held))
       desk.record.notice(
-        `${this.#made.name}: ${desk.options.roster.agents[publisher]} has failed, or had not finished that bar in time, so the values that it plotted earlier were used`,
+        `${desk.options.roster.namesOf(this.#made.name).title}: ${desk.options.roster.names[publisher].title} has failed, or had not finished that bar in time, so the values that it plotted earlier were used`,
       );
     swarm.columns.tellOfMissing(this.#agent);
     held.give();
