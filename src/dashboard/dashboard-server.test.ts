@@ -14,6 +14,7 @@ import { manifestOf, replay, RunsFolder } from "../testing/recorded-run.ts";
 import { POPULATION, scenarioOf } from "../testing/scenario-text.ts";
 import { DashboardServer } from "./dashboard-server.ts";
 import { RecordedSource } from "./recorded-source.ts";
+import { SeekerProcess } from "./seeker-process.ts";
 import { SimulationSource } from "./simulation-source.ts";
 import type { DashboardSource } from "./source.ts";
 
@@ -213,6 +214,25 @@ test("a fork starts at its event, and repeats later commands only if it is told 
   expect(textsOf(await fork(early.event, true))).toEqual([CHANGE, FAULT, LIMITED]);
   await play(client);
   await recorded;
+});
+
+test("a recorded run answers while its journal is read, and its end needs no second replay", async () => {
+  const { directory, summary } = await runs.record(scenario);
+  const { promise: mayRead, resolve: read } = Promise.withResolvers<void>();
+  // The first pause is one in the reading of the journal.
+  using _ = vi.spyOn(systemClock, "yield").mockReturnValueOnce(mayRead);
+  using seeks = vi.spyOn(SeekerProcess.prototype, "seek");
+  const source = new RecordedSource({ folder: directory.path, runs: runs.path }, new AbortController().signal);
+  await source.opened;
+  const client = await serve(source);
+  expect((await client.until(() => true)).status).toMatchObject({ phase: "loading", can: ["report", "summary"] });
+  expect(await client.get("/api/summary")).toHaveProperty("summary.verdict");
+  read();
+  const end = await client.until(isAtRest);
+  expect([end.now.event, end.run.parameters["value.meanInterval"]]).toEqual([summary.events, expect.any(String)]);
+  for (const query of [`event=${end.now.event}`, `timeNs=${end.now.timeNs}`])
+    expect(shown(await client.get(`/api/moment?${query}`))).toEqual(shown(end));
+  expect(seeks).not.toHaveBeenCalled();
 });
 
 test("a torn or corrupt run opens as far as it goes, and says what is missing", async () => {

@@ -263,7 +263,10 @@ export class DashboardServer {
     const gone = new AbortController();
     response.on("close", () => gone.abort());
     await this.#source.reach?.(seek.to);
-    return this.#archive.moment({ ...seek, status: this.#status }, gone.signal);
+    const status = this.#status;
+    const isEnd = status.phase === "ended" && seek.chart === undefined && this.#archive.isPresent(seek.to);
+    if (isEnd) return JSON.stringify(this.#source.update(status, seek.after));
+    return this.#archive.moment({ ...seek, status }, gone.signal);
   }
 
   /** @returns a `StrategyChart` as JSON */

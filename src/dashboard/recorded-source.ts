@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { formatTimeOfDay } from "../core/duration.ts";
 import { errorText } from "../core/errors.ts";
 import { NS_PER_SECOND } from "../core/units.ts";
@@ -25,6 +26,9 @@ import { RunArchive } from "./run-archive.ts";
 import { storedResult } from "./run-result.ts";
 import type { DashboardSource } from "./source.ts";
 import { SessionTrades } from "./trades/session-trades.ts";
+
+/** If a run takes longer to open, what it has stored is served first. */
+const OPENING_MS_MAX = 300;
 
 /** The folder of a simulation or of a desk's results. It is replayed once against its journal, and shown as far as that succeeds. */
 export class RecordedSource implements DashboardSource {
@@ -60,7 +64,7 @@ export class RecordedSource implements DashboardSource {
         this.#problems.push(`The run cannot be replayed${this.#feed ? " any further" : ""}: ${errorText(error)}`);
       })
       .finally(() => (this.#phase = "ended"));
-    this.opened = Promise.race([promise, this.loaded]);
+    this.opened = Promise.race([promise, this.loaded, setTimeout(OPENING_MS_MAX, undefined, { ref: false })]);
   }
 
   get events(): number {
@@ -103,7 +107,8 @@ export class RecordedSource implements DashboardSource {
 
   update(status: RunStatus, after?: number): Update {
     if (this.#feed !== undefined) return this.#feed.update(status, after);
-    return emptySnapshot(this.#options.folder, status, this.#info);
+    // No replay reaches this sequence, so a client that has it gets the replay's own snapshot next.
+    return { ...emptySnapshot(this.#options.folder, status, this.#info), sequence: Number.MAX_SAFE_INTEGER };
   }
 
   async #replay(signal: AbortSignal, onOpened: () => void): Promise<void> {
@@ -119,7 +124,7 @@ export class RecordedSource implements DashboardSource {
       return;
     }
     const directory = RunDirectory.open(folder);
-    using journal = openIntact(directory.journal);
+    using journal = await openIntact(directory.journal);
     const { outline, damage } = journal;
     const { scenario } = outline.manifest;
     const { end } = outline;

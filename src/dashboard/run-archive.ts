@@ -9,7 +9,7 @@ import type { RunStatus } from "../runs/dashboard/state.ts";
 import { BacktestSource } from "./backtest/backtest-source.ts";
 import { runFork } from "./fork-process.ts";
 import { SeekerProcess } from "./seeker-process.ts";
-import type { RunLocation } from "./playback/playback.ts";
+import type { Point, RunLocation } from "./playback/playback.ts";
 import { END } from "./playback/playback.ts";
 import type { Seek } from "./seeker.ts";
 
@@ -39,6 +39,12 @@ export class RunArchive {
   /** @returns an `Update` as JSON */
   moment(seek: Omit<Seek, "reached">, signal: AbortSignal): Promise<string> {
     return this.#seeker.seek({ ...seek, reached: this.#reached("seek") }, signal);
+  }
+
+  /** Whether a seek to this point would come to where the run is anyway. */
+  isPresent({ event, timeNs }: Point): boolean {
+    const reached = this.#reached("seek");
+    return event >= reached.event && timeNs >= reached.timeNs;
   }
 
   /** The other runs below `--runs` and beside this one, newest first. */

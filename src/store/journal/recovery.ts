@@ -38,8 +38,13 @@ export function verifySource(source: ByteSource): JournalReport {
   const reader = new JournalReader(source);
   // A JSON text is parsed when it is asked for, and its right form is part of what is verified.
   while (reader.advance()) if (!isRecordEntryKind(reader.entryKind)) void reader.json;
+  return reportOf(reader, source.name);
+}
+
+/** @param reader one that has read its journal to the end */
+export function reportOf(reader: JournalReader, path: string): JournalReport {
   return {
-    path: source.name,
+    path,
     complete: reader.complete,
     tail: reader.tail ?? { kind: "whole" },
     segments: reader.chain.segment,
