@@ -203,6 +203,7 @@ def test_a_brief_check_says_so_and_does_not_compute_all_rows_again(monkeypatch: 
     assert outcomes["lookAhead"] == {
         "severity": "passed",
         "sentence": "No decision changed on 60 cut frames. It tried fewer frames than usual: ADVICE.",
+        "kind": "shortened",
     }
     assert (lengths[0], len(lengths), max(lengths[1:])) == (ROWS, 63, table.window)
 

@@ -7,6 +7,7 @@ import { backtest, sweep } from "../../src/api/lab.ts";
 import type { LabOptions } from "../../src/backtest/program/options.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
+import { findingText } from "../../src/runs/performance/findings/finding-text.ts";
 import type { Finding } from "../../src/runs/performance/track-record.ts";
 import { barsOf, type Row } from "../../src/testing/scripted-backtest.ts";
 import { Workplace } from "../e2e/command-line.ts";
@@ -34,7 +35,7 @@ const wick = (low: number, high = 100): Row => [100, high, low, 100];
 const dip = (low: number, high = 100): Row[] => [...flat(3), wick(low, high), 100];
 const coins = (...all: Row[][]): string[] => all.map((rows, at) => file(`${"ABC"[at].repeat(3)}USDT`, rows));
 const said = (findings: readonly Finding[] = []): string[] =>
-  findings.filter(({ check }) => check === "worst prices").map(({ severity, sentence }) => `${severity}: ${sentence}`);
+  findings.filter(({ check }) => check === "worst prices").map((each) => `${each.severity}: ${findingText(each)}`);
 
 const hold =
   (...quantities: number[]): Entry =>

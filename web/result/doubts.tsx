@@ -3,6 +3,7 @@ import { Panel } from "../parts/panel.tsx";
 import type { ResultSummary } from "../../src/runs/performance/result-summary.ts";
 import type { Finding } from "../../src/runs/performance/track-record.ts";
 import type { ReactNode } from "react";
+import { findingText } from "../../src/runs/performance/findings/finding-text.ts";
 
 /** The heaviest doubts, with all other findings folded below them. */
 export function DoubtsPanel({ summary }: { summary: ResultSummary }): ReactNode {
@@ -34,9 +35,9 @@ function Folded({ title, findings }: { title: string; findings: readonly Finding
 }
 
 function Findings({ findings }: { findings: readonly Finding[] }): ReactNode {
-  return findings.map(({ severity, sentence }, index) => (
+  return findings.map((finding, index) => (
     <p key={index} className="finding prose foreign">
-      <b className={toneOf(severity)}>{labelText(severity)}:</b> {withTrueMinus(sentence)}
+      <b className={toneOf(finding.severity)}>{labelText(finding.severity)}:</b> {withTrueMinus(findingText(finding))}
     </p>
   ));
 }

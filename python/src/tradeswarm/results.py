@@ -350,7 +350,17 @@ def _overview(run: Path, respell: Respell) -> dict[str, Any] | None:
     overview: dict[str, Any] | None = json.loads((run / "performance.json").read_bytes()).get("summary")
     if overview is None:
         return None
-    return {**overview, **{name: _respelt(overview[name], respell) for name in display.FINDING_LISTS}}
+    return {**overview, **{name: _respelt(_named(overview[name]), respell) for name in display.FINDING_LISTS}}
+
+
+def _named(findings: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """A stored summary has a swarm's members beside each sentence. Here the sentences name them, as in the JSON."""
+    named = []
+    for finding in findings:
+        owners = f"{', '.join(finding['members'])}: " if "members" in finding else ""
+        others = f" Likewise {', '.join(finding['likewise'])}." if "likewise" in finding else ""
+        named.append({**finding, "sentence": owners + finding["sentence"] + others})
+    return named
 
 
 def _respelt(findings: list[dict[str, str]], respell: Respell) -> list[dict[str, str]]:

@@ -119,9 +119,7 @@ export class RerunBudget {
 
 /** A summary does not show the checks that have passed, so this note names those that saw only a part. */
 export function shortenedFindings(findings: readonly Finding[]): Finding[] {
-  const shortened = findings.filter(
-    ({ severity, sentence }) => severity === "passed" && sentence.includes(BUDGET_ADVICE),
-  );
+  const shortened = findings.filter(({ severity, kind }) => severity === "passed" && kind === "shortened");
   if (shortened.length === 0) return [];
   const names = namesText(shortened.map(({ check }) => check));
   const sentence = `It was checked only in part for ${names}: ${BUDGET_ADVICE}.`;

@@ -1,8 +1,6 @@
 import type { Finding, LimitedRerun, MemberTrack } from "../../runs/performance/track-record.ts";
 import type { LayerRow } from "../layers/compare-layers.ts";
 
-const UNFINISHED = "did not run to its end.";
-
 /** One step of checking a backtest. */
 export interface Check {
   /** As its finding has it. */
@@ -32,9 +30,5 @@ export interface HarderMarket {
 /** Stands for a check's finding until the check has ended. */
 export function pendingFinding({ name, member }: Pick<Check, "name" | "member">): Finding {
   const what = member === undefined ? `The ${name} check` : `The rerun without ${member}`;
-  return { check: name, severity: "not checked", sentence: `${what} ${UNFINISHED}` };
-}
-
-export function isPendingFinding({ severity, sentence }: Finding): boolean {
-  return severity === "not checked" && sentence.endsWith(UNFINISHED);
+  return { check: name, severity: "not checked", kind: "unfinished", sentence: `${what} did not run to its end.` };
 }

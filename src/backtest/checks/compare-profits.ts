@@ -94,7 +94,12 @@ export function judgedChange(
   const covered = coverage === undefined ? "" : ` ${coverage}`;
   const lost = own.profit - other.profit;
   if (stake > 0 && lost > stake / 2) return { severity: "warning", sentence: `${figures}: ${advice}.${covered}` };
-  if (Math.abs(lost) <= Math.abs(own.profit) / 5) return { severity: "passed", sentence: `${figures}.${covered}` };
+  if (Math.abs(lost) <= Math.abs(own.profit) / 5)
+    return {
+      severity: "passed",
+      sentence: `${figures}.${covered}`,
+      ...(coverage !== undefined && { kind: "shortened" }),
+    };
   return { severity: "note", sentence: `${figures}: treat differences of that size as noise.${covered}` };
 }
 

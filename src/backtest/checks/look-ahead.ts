@@ -10,6 +10,7 @@ import type { OutsideTest } from "./outside-tests.ts";
 import { namesText } from "../../core/names-text.ts";
 import { makingText, stampingText } from "../inputs/extra-data.ts";
 import { NewQuestion } from "../model-calls/answers.ts";
+import { findingText } from "../../runs/performance/findings/finding-text.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
@@ -84,7 +85,12 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
       `It covered ${checkpoints.length} of the first ${wanted.length} bars with orders: ${BUDGET_ADVICE}.`,
     );
   else if (gaps.length === 0 && wanted.length < subject.checkpoints.length) sentences.push("--check goes further.");
-  return { severity: gaps.length > 0 ? "not checked" : "passed", sentence: sentences.join(" ") };
+  const isShortened = cutsMade < cuts.length || checkpoints.length < wanted.length;
+  return {
+    severity: gaps.length > 0 ? "not checked" : "passed",
+    sentence: sentences.join(" "),
+    ...(isShortened && { kind: "shortened" }),
+  };
 }
 
 /** The first checkpoint, and those that a short rerun reaches. */
@@ -99,6 +105,7 @@ function hasRoomForCut(budget: RerunBudget, toMs: number, cutsMade: number): boo
 
 /** Joins the caller's own tests and our check into one finding, with the worst outcome among them. */
 export function withOutsideTests(findings: readonly Finding[], tests: readonly OutsideTest[]): readonly Finding[] {
+  if (tests.length === 0) return findings;
   const ours = findings.find(({ check }) => check === "look-ahead");
   const outcomes = [...(ours === undefined ? [] : [ours]), ...tests];
   const worst = FAILURES.find((failure) => outcomes.some(({ severity }) => severity === failure));
@@ -109,10 +116,14 @@ export function withOutsideTests(findings: readonly Finding[], tests: readonly O
       ? outcomes
       : FAILURES.flatMap((failure) => outcomes.filter(({ severity }) => severity === failure));
   const sentence = told
-    .map((outcome) => outcome.sentence)
+    .map((outcome) => findingText(outcome))
     .join(" ")
     .trim();
-  return [{ check: "look-ahead", severity: worst ?? "passed", sentence }, ...findings.filter((each) => each !== ours)];
+  const kind = ours?.kind;
+  return [
+    { check: "look-ahead", severity: worst ?? "passed", sentence, ...(kind !== undefined && { kind }) },
+    ...findings.filter((each) => each !== ours),
+  ];
 }
 
 /** A sentence on each kind of thing that the reruns could not see. */

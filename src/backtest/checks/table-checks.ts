@@ -4,6 +4,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import type { ComputedTables } from "../host/backtest-tables.ts";
 import { makingText } from "../inputs/extra-data.ts";
 import { BUDGET_ADVICE } from "./budget.ts";
+import { findingText } from "../../runs/performance/findings/finding-text.ts";
 
 /** The worst first. */
 const SEVERITIES = ["critical", "warning", "not checked", "note", "passed"] as const;
@@ -16,7 +17,7 @@ interface TableCheckOptions {
   readonly isThorough?: boolean | undefined;
   /** Whether the tables are long, so that their checks make fewer calls. */
   readonly isBudgeted?: boolean | undefined;
-  /** Whether the sentences name the table, as they must in a swarm. */
+  /** Whether the findings name the table, as they must in a swarm. */
   readonly isNamed?: boolean | undefined;
 }
 
@@ -34,9 +35,14 @@ export function joinedOutcome(outcomes: readonly Outcome[]): Outcome {
   const ranked = SEVERITIES.flatMap((severity) => outcomes.filter((each) => each.severity === severity));
   const failed = ranked.filter(({ severity }) => severity !== "passed");
   const told = failed.length > 0 ? failed : ranked;
+  const { severity } = ranked[0];
+  const kind = told.some((each) => each.kind === "shortened") ? ({ kind: "shortened" } as const) : {};
+  const isAlike = told.every(({ sentence, members }) => sentence === told[0].sentence && members !== undefined);
+  if (isAlike)
+    return { severity, ...kind, sentence: told[0].sentence, members: told.flatMap(({ members = [] }) => members) };
   // A table's check and the reruns of its swarm may end with the same caveat.
-  const sentence = told.reduce((text, each) => (text.endsWith(each.sentence) ? text : `${text} ${each.sentence}`), "");
-  return { severity: ranked[0].severity, sentence: sentence.trim() };
+  const sentence = told.map(findingText).reduce((text, each) => (text.endsWith(each) ? text : `${text} ${each}`));
+  return { severity, ...kind, sentence };
 }
 
 function verdictOn(
@@ -51,8 +57,7 @@ function verdictOn(
     const { lookAhead, warmUp, usedColumns } = source.check(tables, { isThorough, budgetAdvice });
     const ofColumns =
       usedColumns.length === 0 ? [] : [{ severity: "not checked", sentence: makingText(usedColumns) } as const];
-    const named = (outcome: Outcome): Outcome =>
-      isNamed === true ? { ...outcome, sentence: `${name}: ${outcome.sentence}` } : outcome;
+    const named = (outcome: Outcome): Outcome => (isNamed === true ? { ...outcome, members: [name] } : outcome);
     return { lookAhead: named(joinedOutcome([lookAhead, ...ofColumns])), warmUp: named(warmUp) };
   } finally {
     remote.close();

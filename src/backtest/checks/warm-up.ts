@@ -62,6 +62,7 @@ export async function checkWarmUp(subject: CheckSubject, sharers: number): Promi
   if (lags.length === 0)
     return {
       severity: "passed",
+      ...(isCut && { kind: "shortened" }),
       sentence: `In ${made}, ${isSwarm ? `${members} took no position that they` : "the agent took no position that it"} would not take ${otherwise}.${covered}`,
     };
   return {

@@ -210,7 +210,8 @@ export class BacktestColumns {
     if (unused.length === 0) return;
     const isExtraIdle = extra.length > 0 && extra.every((name) => !read.has(name));
     const advice = read.size === 0 ? this.#adviceOn(unused) : "";
-    yield ownFinding(isExtraIdle ? "warning" : "note", `Columns that were not used: ${namesText(unused)}.${advice}`);
+    const sentence = `Columns that were not used: ${namesText(unused)}.${advice}`;
+    yield { ...ownFinding(isExtraIdle ? "warning" : "note", sentence), kind: "unused columns" };
   }
 
   #adviceOn(unused: readonly string[]): string {

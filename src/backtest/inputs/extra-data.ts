@@ -12,6 +12,7 @@ import { holdsText, textMarketsOf, textSymbolsNotes } from "../../data/own/table
 import type { OwnTable } from "../../data/own/table-types.ts";
 import { namesText } from "../../core/names-text.ts";
 import { READING } from "../../data/checks/data-findings.ts";
+import { findingText } from "../../runs/performance/findings/finding-text.ts";
 
 /** The check of all findings on the user's own data. */
 export const OWN_DATA = "own data";
@@ -68,7 +69,7 @@ export function ownFinding(severity: Finding["severity"], sentence: string): Fin
 export function ownNotes(findings: readonly Finding[] = []): string[] {
   return findings
     .filter((finding) => isPrintedNote(finding))
-    .map(({ check, sentence }) => (check === OWN_DATA ? sentence : `note: ${sentence}`));
+    .map((finding) => (finding.check === OWN_DATA ? "" : "note: ") + findingText(finding));
 }
 
 export function isPrintedNote({ check, severity }: Finding): boolean {

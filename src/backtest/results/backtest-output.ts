@@ -13,7 +13,6 @@ import type { DataSources } from "../inputs/backtest-data.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import { dataFiles, fundingHash, sealed } from "../replay/backtest-manifest.ts";
 import type { BacktestManifest } from "../replay/backtest-manifest.ts";
-import { isPendingFinding } from "../checks/check.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "../instruments/describe-instruments.ts";
@@ -22,6 +21,7 @@ import { resultFigures, resultsOf } from "../../runs/performance/results.ts";
 import type { VenueSummary } from "../venues/backtest-venues.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 import { beginPhase } from "../../core/phase.ts";
+import { printedFindings } from "../../runs/performance/findings/finding-text.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary
@@ -68,7 +68,7 @@ export function backtestSummary(
   return {
     ...(madeUp !== undefined && { madeUp }),
     verdict,
-    doubts,
+    doubts: printedFindings(doubts),
     ...resultFigures(results),
     benchmark,
     benchmarkReturn,
@@ -82,7 +82,7 @@ export function backtestSummary(
     instruments,
     ...(record.venues && { venues: record.venues }),
     portfolio,
-    findings,
+    findings: printedFindings(findings),
     checklist,
     layers,
     ...(harderMarkets && { harderMarkets }),
@@ -168,7 +168,7 @@ function writePerformance(
   { record, luck, against, repeat }: CheckedBacktest,
   results: Results,
 ): void {
-  const pending = (record.findings ?? []).filter((finding) => isPendingFinding(finding));
+  const pending = (record.findings ?? []).filter(({ kind }) => kind === "unfinished");
   const unfinishedChecks = pending.length === 0 ? undefined : [...new Set(pending.map(({ check }) => check))];
   const figures = resultFigures(results);
   directory.writeJson("performance.json", {

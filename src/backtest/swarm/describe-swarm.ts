@@ -103,9 +103,9 @@ function memberFindings(all: readonly FinishedMember[]): Finding[] {
     const members = alike.map(({ member }) => member);
     const isOfAll = members.length === all.length;
     // Another member may have used them.
-    if (finding.sentence.startsWith("Columns that were not used")) return isOfAll ? [finding] : [];
+    if (finding.kind === "unused columns") return isOfAll ? [finding] : [];
     const isCommon = isOfAll || (fundedNames.length > 1 && fundedNames.every((name) => members.includes(name)));
-    return [isCommon ? finding : { ...finding, sentence: `${namesText(members)}: ${finding.sentence}` }];
+    return [isCommon ? finding : { ...finding, members }];
   });
 }
 
@@ -113,12 +113,12 @@ function* idleFindings(all: readonly FinishedMember[]): Iterable<Finding> {
   for (const { run, record } of all) {
     const { orders } = record.counts;
     if (run.weight > 0 && orders === 0 && !run.stage.columns.lacksPlot) {
-      const sentence = `${run.name} has ${moneyText(run.cash)} ${record.currency} and never sent an order: if it only plots, give it --weight ${run.name}=0.`;
-      yield { check: "members", severity: "warning", sentence };
+      const sentence = `It has ${moneyText(run.cash)} ${record.currency} and never sent an order: if it only plots, give it --weight ${run.name}=0.`;
+      yield { check: "members", severity: "warning", sentence, members: [run.name] };
     }
     if (run.weight === 0 && orders > 0) {
-      const sentence = `${run.name} has weight 0, so its ${plural(orders, "order")} opened nothing.`;
-      yield { check: "members", severity: "note", sentence };
+      const sentence = `It has weight 0, so its ${plural(orders, "order")} opened nothing.`;
+      yield { check: "members", severity: "note", sentence, members: [run.name] };
     }
   }
 }

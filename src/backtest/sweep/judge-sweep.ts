@@ -63,9 +63,9 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
 }
 
 /** Beside a walk-forward test, the figures of the best variant are not the result, and cannot void it. */
-function asInSample({ check, severity, sentence }: Finding): Finding {
+function asInSample({ severity, sentence, ...rest }: Finding): Finding {
   return {
-    check,
+    ...rest,
     severity: severity === "critical" ? "warning" : severity,
     sentence: `Best variant, in sample: ${sentence}`,
   };

@@ -11,6 +11,7 @@ import { sweepPage } from "./sweep-page.ts";
 import { sweepCsv } from "./sweep-tables.ts";
 import type { Objective, WalkForward } from "./walk-forward.ts";
 import type { ResultFigures } from "../../runs/performance/results.ts";
+import { printedFindings } from "../../runs/performance/findings/finding-text.ts";
 
 type Row = Pick<Variant, "parameters" | "score" | "spread" | "performance">;
 
@@ -88,7 +89,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     deflatedSharpe,
     overfitting,
     ...(sweep.luck && { luck: sweep.luck }),
-    findings: sweep.results.findings,
+    findings: printedFindings(sweep.results.findings),
     failures,
     variants,
   };

@@ -10,6 +10,7 @@ import { DEFAULT_SHOCKS, shockOf } from "../../backtest/stress/shocks.ts";
 import { candleStressPage } from "../../backtest/stress/stress-page.ts";
 import { doubtOf, stressFindings, stressTables, worstLossLines } from "../../backtest/stress/stress-text.ts";
 import { stateKind } from "../../runs/kinds/run-files.ts";
+import { findingText, printedFindings } from "../../runs/performance/findings/finding-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
 import { heightMark } from "../../runs/report/sparkline.ts";
@@ -80,7 +81,7 @@ export async function candleStressCommand(
     from: new Date(record.startMs).toISOString(),
     to: new Date(record.endMs).toISOString(),
     ...figures,
-    findings,
+    findings: printedFindings(findings),
     method: HISTORY_RULES.redrawn,
     run: withStoreUrls(directory.path),
   };
@@ -158,7 +159,7 @@ function stressText(stress: CandleStress, findings: readonly Finding[]): string 
   const paragraphs = [
     record.madeUp === undefined ? [] : wrap(record.madeUp, COLUMNS),
     [styled("bold", headline), ...[...details, ...drawings].flatMap((line) => indented(line))],
-    withoutFreqtrade(findings).flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`)),
+    withoutFreqtrade(findings).flatMap((finding) => indented(`${finding.severity}: ${findingText(finding)}`)),
     [freqtradeText(findings)].filter((text) => text !== ""),
     ...stressTables(stress).map(({ title, remark = "", ...content }) => [
       styled("bold", title),

@@ -4,6 +4,7 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { Terminal } from "../shell/terminal.ts";
+import { findingText } from "../../runs/performance/findings/finding-text.ts";
 
 /** Prints each note and warning on the data once. Guesses come before the run, since a wrong one may be why it fails. */
 export class DataNotices {
@@ -30,19 +31,19 @@ export class DataNotices {
 
   notes(findings: readonly Finding[] = []): void {
     if (!this.#wantsNotes) return;
-    const fresh = findings.filter((finding) => isPrintedNote(finding) && !this.#printed.has(finding.sentence));
+    const fresh = findings.filter((finding) => isPrintedNote(finding) && !this.#printed.has(findingText(finding)));
     for (const line of ownNotes(fresh)) this.#terminal.log(line);
-    for (const { sentence } of fresh) this.#printed.add(sentence);
+    for (const finding of fresh) this.#printed.add(findingText(finding));
   }
 
   /** Results without what has been printed. One line stands for those warnings, so that the summary alone still tells of them. */
   withoutRepeats<Judged extends Pick<Results, "findings">>(results: Judged): Judged {
     if (this.#terminal.isQuiet) return results;
-    const isRepeat = ({ sentence }: Finding): boolean => this.#printed.has(sentence);
+    const isRepeat = (finding: Finding): boolean => this.#printed.has(findingText(finding));
     const warnings = results.findings.filter((finding) => isRepeat(finding) && finding.severity === "warning");
     const sentence = `See ${plural(warnings.length, "warning")} on the data, above and in the report.`;
     const findings = results.findings.flatMap((finding) => {
-      if (finding === warnings[0]) return { ...finding, sentence };
+      if (finding === warnings[0]) return { check: finding.check, severity: finding.severity, sentence };
       return isRepeat(finding) ? [] : finding;
     });
     return { ...results, findings };

@@ -40,6 +40,7 @@ import type { AdviceFlags } from "./advice-flags.ts";
 import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { openAdvisers } from "./open-advisers.ts";
 import { strategyRequest } from "./strategy-request.ts";
+import { findingText } from "../../runs/performance/findings/finding-text.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
@@ -194,7 +195,7 @@ function sweepText(sweep: JudgedSweep): string {
             WORST_PRICES,
           ].includes(check),
       )
-      .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
+      .map((finding) => wrapped(`${finding.severity}: ${findingText(finding)}`))
       .join("\n"),
   ].join("\n\n");
 }

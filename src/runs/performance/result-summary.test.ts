@@ -6,6 +6,7 @@ import { weighFindings } from "./findings/weigh.ts";
 import { summaryOf } from "./result-summary.ts";
 import { resultsOf } from "./results.ts";
 import type { Finding } from "./track-record.ts";
+import { findingText, printedFindings } from "./findings/finding-text.ts";
 
 /** From "severity/check", with that as its sentence unless one is given. */
 function finding(name: string, sentence = name): Finding {
@@ -38,6 +39,8 @@ test.each([
   [["warning/timing", "critical/look-ahead"], "Do not rely on it", "2 doubts"],
   [["not checked/reruns", "warning/timing", "note/history"], "Not proven", "2 doubts"],
   [["not checked/reruns", "passed/data"], "Not fully checked", "1 doubt"],
+  [["warning/timing", "note/benchmark"], "Not proven", "1 doubt"],
+  [["note/borrowing"], "No warnings", "no doubts"],
   [["warning/lots", "note/history"], "No warnings", "no doubts"],
 ])("the verdict on %j is %s, and counts only problems", (names, text, remark) => {
   expect(weighFindings(names.map((name) => finding(name))).verdict).toMatchObject({ text, remark });
@@ -51,20 +54,33 @@ test("the caveat on a hedged pair's Sharpe ratio is its heaviest warning", () =>
 
 test("the findings of members are merged where their cause is the same", () => {
   const findings = [
-    finding("warning/lots", "ann: 225 orders were rounded (first at 00:00): use more --cash."),
-    finding("warning/lots", "bob, cy: 1 order was rounded (at 09:00): use more --cash."),
-    finding("warning/orders", "ann: Orders were refused: trade less."),
-    finding("warning/orders", "bob: Orders were refused: check the limits."),
-    finding("note/data", "AAA: 1 gap."),
-    finding("note/data", "BBB: 2 gap."),
+    { ...finding("warning/lots", "225 orders were rounded (first at 00:00): use more --cash."), members: ["ann"] },
+    {
+      ...finding("warning/lots", "1 order was rounded (at 09:00): use more --cash."),
+      members: ["bob", "c", "d", "e", "f", "g", "h"],
+    },
+    { ...finding("warning/orders", "Orders were refused: trade less."), members: ["ann"] },
+    { ...finding("warning/orders", "Orders were refused: check the limits."), members: ["bob"] },
+    // These name symbols, which members may be named after.
+    finding("note/data", "ann: 1 gap."),
+    finding("note/data", "bob: 2 gap."),
   ];
-  const { doubts, notes } = weighFindings(findings, { members: ["ann", "bob", "cy"] });
+  const { doubts, notes } = weighFindings(findings);
   expect(doubts).toEqual(findings.slice(2, 4));
-  expect(notes.map(({ sentence }) => sentence)).toEqual([
-    `${findings[0].sentence} Likewise bob, cy.`,
-    "AAA: 1 gap.",
-    "BBB: 2 gap.",
+  expect(notes.map(findingText)).toEqual([
+    `ann: ${findings[0].sentence} Likewise bob, c, d, e, f and 2 more.`,
+    "ann: 1 gap.",
+    "bob: 2 gap.",
   ]);
+});
+
+test("a stored finding has its member beside its sentence, and terminal, page and JSON name that member", () => {
+  const ofAnn = { ...finding("critical/liquidation", "It was liquidated."), members: ["ann"] };
+  const results = resultsOf({ ...dailyRecord([100, 105], fillsFor([5]), [10, 12]), findings: [ofAnn] });
+  const { doubts } = summaryOf(results);
+  expect(doubts[0]).toEqual(ofAnn);
+  for (const text of [resultsText(results), resultsPage(results)]) expect(text).toContain("ann: It was liquidated.");
+  expect(printedFindings(doubts)[0]).toEqual({ ...ofAnn, sentence: "ann: It was liquidated." });
 });
 
 test("terminal and page open with the origin, the verdict and the same three doubts, and fold the rest", () => {
@@ -77,7 +93,7 @@ test("terminal and page open with the origin, the verdict and the same three dou
   );
   expect(text).not.toMatch(/\/orders|\/lots/);
   expect(text.replaceAll(/\s+/g, " ")).toContain(
-    "4 more doubts (sample size, fees, orders, benchmark) and 1 note (lots)",
+    "3 more doubts (sample size, fees, orders) and 2 notes (benchmark, lots)",
   );
   const [open, folded] = resultsPage(results).split('<article class="results">')[1].split("<details>");
   expect(open).toMatch(/^<p class="stamp">Made-up prices\..*Not proven.*\/rules.*\/luck.*covers/s);

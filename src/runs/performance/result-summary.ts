@@ -44,11 +44,10 @@ export interface SummaryCurve {
 
 export function summaryOf(results: Results): ResultSummary {
   const record = withPairsJoined(results.record);
-  const members = record.members?.map(({ name }) => name);
   const { verdict, doubts, notes, passed } = weighFindings(results.findings, {
-    members,
     hasHedgedPairs: results.carry !== undefined,
   });
+  const folded = doubts.slice(DOUBTS_SHOWN);
   return {
     ...(record.madeUp !== undefined && { madeUp: record.madeUp }),
     title: `${record.name} on ${record.market ?? record.instrument}`,
@@ -60,8 +59,8 @@ export function summaryOf(results: Results): ResultSummary {
     benchmark: record.instrument,
     curve: thinCurve(record),
     doubts: doubts.slice(0, DOUBTS_SHOWN),
-    otherDoubts: doubts.slice(DOUBTS_SHOWN),
-    notes,
+    otherDoubts: folded.filter(({ severity }) => severity !== "note"),
+    notes: [...folded.filter(({ severity }) => severity === "note"), ...notes],
     passed,
   };
 }

@@ -6,6 +6,7 @@ import { profitFactor } from "../performance/statistics/profit-factor.ts";
 import { winRate } from "../performance/statistics/win-rate.ts";
 import type { TrackRecord } from "../performance/track-record.ts";
 import type { DeskSummary } from "./desk-summary.ts";
+import { findingText } from "../performance/findings/finding-text.ts";
 
 /** The names that a desk gets if it is made for one group, which its user knows better by the group's name. */
 const OWN_DESK = /^desk[b-z]?$/;
@@ -89,5 +90,5 @@ function notesOf({ stamps = [], findings = [] }: TrackRecord): string[] {
   const kept = findings.filter(
     ({ check, severity }) => severity !== "passed" && check !== "market" && check !== "impact",
   );
-  return [...new Set([...stamps, ...kept.map(({ sentence }) => sentence)])];
+  return [...new Set([...stamps, ...kept.map(findingText)])];
 }

@@ -5,6 +5,7 @@ import type { RunningAgent } from "../../../src/agents/port.ts";
 import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
 import { type BacktestOptions, runBacktest, runWithServices } from "../../../src/backtest/run-backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../../src/core/bar-interval.ts";
+import { findingText } from "../../../src/runs/performance/findings/finding-text.ts";
 import { barsOf, type Row } from "../../../src/testing/scripted-backtest.ts";
 import { IN_STEP, swarm } from "./swarms.ts";
 
@@ -37,7 +38,7 @@ function run(agent: BacktestOptions["agent"], rows: readonly Row[], options: Par
   const fills = record.fills.map(({ timeMs, agent: name, side, qty, tag = "" }) =>
     `${timeMs / HOUR_MS} ${name} ${side} ${qty} ${tag}`.trim(),
   );
-  const said = (record.findings ?? []).map(({ sentence }) => sentence).join("\n");
+  const said = (record.findings ?? []).map(findingText).join("\n");
   const members = Object.fromEntries((record.members ?? []).map((member) => [member.name, member]));
   return { record, fills, said, members };
 }
@@ -51,8 +52,8 @@ describe("budgets", () => {
     };
     const { fills, said } = run(swarm(members), flat(3));
     expect(fills).toEqual(["1 a buy 15"]);
-    expect(said).toContain("b has 500.00 USD and never sent an order");
-    expect(said).toContain("c has weight 0, so its 1 order opened nothing");
+    expect(said).toContain("b: It has 500.00 USD and never sent an order");
+    expect(said).toContain("c: It has weight 0, so its 1 order opened nothing");
   });
 
   test("weights and parameters can be changed by name", () => {

@@ -77,14 +77,16 @@ def check_table(
         used = [] if trial.leak is not None else _used_among(own_columns, table, subjects)
 
     covered = ""
+    kind: dict[str, str] = {}
     if is_cut_short and trial.windows < trial.planned:
         covered = f" It stopped after {SECONDS_MAX:g} s, at {trial.windows} of {trial.planned}: --check lets it finish."
     elif is_brief:
         covered = f" It tried fewer frames than usual: {budget_advice}."
+        kind = {"kind": "shortened"}
     outside = [*variables, *dict.fromkeys(files)]
     outcomes = {"lookAhead": trial.look_ahead(outside), "warmUp": trial.warm_up()}
     told = {
-        name: {"severity": severity, "sentence": sentence + ("" if trial.leak else covered)}
+        name: {"severity": severity, "sentence": sentence + ("" if trial.leak else covered), **kind}
         for name, (severity, sentence) in outcomes.items()
     }
     return {**told, "usedColumns": used}

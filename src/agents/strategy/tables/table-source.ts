@@ -40,6 +40,8 @@ export interface TableJob {
 export interface TableOutcome {
   readonly severity: "critical" | "warning" | "not checked" | "passed";
   readonly sentence: string;
+  /** Set if the check was brief, to keep to its budget. */
+  readonly kind?: "shortened";
 }
 
 export interface TableOutcomes {

@@ -1,4 +1,3 @@
-import { namesText } from "../../../core/names-text.ts";
 import { plural } from "../figure-text.ts";
 import type { Finding } from "../track-record.ts";
 
@@ -8,14 +7,14 @@ export interface Verdict {
   readonly level: "critical" | "warning" | "not checked" | "passed";
   /** Such as "Not proven". */
   readonly text: string;
-  /** Counts the doubts. */
+  /** Counts the doubts, without the notes among them. */
   readonly remark: string;
 }
 
 /** Findings, sorted by what they mean for the profit. */
 export interface WeighedFindings {
   readonly verdict: Verdict;
-  /** The heaviest first. */
+  /** The heaviest first. A few notes weigh enough to be among them. */
   readonly doubts: readonly Finding[];
   /** On how the run went, such as rounding and the warm-up. */
   readonly notes: readonly Finding[];
@@ -82,27 +81,20 @@ const BY_WEIGHT = [
 const ROUNDING = "lots";
 
 interface Subject {
-  /** The names with which the findings of a swarm's members begin. */
-  readonly members?: readonly string[] | undefined;
   readonly hasHedgedPairs?: boolean;
 }
 
-export function weighFindings(
-  findings: readonly Finding[],
-  { members = [], hasHedgedPairs = false }: Subject = {},
-): WeighedFindings {
+export function weighFindings(findings: readonly Finding[], { hasHedgedPairs = false }: Subject = {}): WeighedFindings {
   // A hedged pair's smooth curve gives a fine Sharpe ratio, which must not be shown without its caveat.
   const order = hasHedgedPairs ? ["warning significance", ...BY_WEIGHT] : BY_WEIGHT;
   const placeOf = (finding: Finding): number | undefined => placeIn(order, finding);
-  const problems = mergedByCause(
-    findings.filter(({ severity }) => severity !== "passed"),
-    new Set(members),
-  );
+  const problems = mergedByCause(findings.filter(({ severity }) => severity !== "passed"));
   const doubts = problems.filter((each) => placeOf(each) !== undefined);
   const notes = problems.filter((each) => placeOf(each) === undefined);
   const verdict = VERDICTS.find(({ level }) => doubts.some(({ severity }) => severity === level)) ?? NO_WARNINGS;
+  const count = doubts.filter(({ severity }) => severity !== "note").length;
   return {
-    verdict: { ...verdict, remark: doubts.length === 0 ? "no doubts" : plural(doubts.length, "doubt") },
+    verdict: { ...verdict, remark: count === 0 ? "no doubts" : plural(count, "doubt") },
     doubts: doubts.toSorted((a, b) => Number(placeOf(a)) - Number(placeOf(b))),
     notes: notes.map((note) => ({ ...note, severity: "note" })),
     passed: findings.filter(({ severity }) => severity === "passed"),
@@ -118,18 +110,14 @@ function placeIn(order: readonly string[], { severity, check }: Finding): number
 }
 
 /** Findings of several members that end in the same advice become one: the first, with the names of the others. */
-function mergedByCause(findings: readonly Finding[], members: ReadonlySet<string>): Finding[] {
-  const ownersOf = ({ sentence }: Finding): string[] => {
-    const names = sentence.split(": ")[0].split(", ");
-    return members.has(names[0]) ? names : [];
-  };
+function mergedByCause(findings: readonly Finding[]): Finding[] {
   const causeOf = (finding: Finding): string | Finding => {
-    if (ownersOf(finding).length === 0) return finding;
-    const advice = finding.sentence.slice(finding.sentence.lastIndexOf(": "));
+    if (finding.members === undefined) return finding;
+    const advice = finding.sentence.split(": ").at(-1) ?? "";
     return `${finding.severity} ${finding.check} ${advice.replaceAll(/\d/g, "")}`;
   };
   return Array.from(Map.groupBy(findings, causeOf).values(), ([first, ...alike]) => {
-    if (alike.length === 0) return first;
-    return { ...first, sentence: `${first.sentence} Likewise ${namesText(alike.flatMap(ownersOf))}.` };
+    const others = new Set(alike.flatMap(({ members = [] }) => members)).difference(new Set(first.members));
+    return others.size === 0 ? first : { ...first, likewise: [...others] };
   });
 }

@@ -7,6 +7,7 @@ import { REPORT_STYLE } from "../report-assets.ts";
 import { type ReportTable, tableHtml } from "../table.ts";
 import { histogram } from "./histogram.ts";
 import { RESULTS_SCRIPT, RESULTS_STYLE } from "./results-assets.ts";
+import { findingText } from "../../performance/findings/finding-text.ts";
 
 const ROW_WIDTH = 6;
 
@@ -125,8 +126,8 @@ export function verdictHtml(
 
 function findingList(findings: readonly Finding[]): string {
   const items = findings.map(
-    ({ severity, check, sentence }) =>
-      `<li><em class="${severity.replace(" ", "-")}">${severity}</em><b>${escape(check)}</b><p>${escape(sentence)}</p></li>`,
+    (finding) =>
+      `<li><em class="${finding.severity.replace(" ", "-")}">${finding.severity}</em><b>${escape(finding.check)}</b><p>${escape(findingText(finding))}</p></li>`,
   );
   return `<ul>${items.join("")}</ul>`;
 }

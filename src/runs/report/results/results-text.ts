@@ -12,6 +12,7 @@ import { makerLines } from "./maker-rows.ts";
 import { memberLines } from "./member-panels.ts";
 import type { FigureRow } from "./part-rows.ts";
 import { portfolioRows } from "./portfolio-panels.ts";
+import { findingText } from "../../performance/findings/finding-text.ts";
 
 const COLUMNS = 80;
 const NAME_COLUMNS = 14;
@@ -115,8 +116,11 @@ function indentFor(findings: readonly Finding[]): number {
   return (findings.some(({ severity }) => severity === "not checked") ? "  not checked  " : "  critical  ").length;
 }
 
-function findingLines({ severity, sentence }: Finding, indent: number): string[] {
-  return wrap(sentence, COLUMNS - indent).map((line, at) => (at === 0 ? `  ${severity}` : "").padEnd(indent) + line);
+function findingLines(finding: Finding, indent: number): string[] {
+  const { severity } = finding;
+  return wrap(findingText(finding), COLUMNS - indent).map(
+    (line, at) => (at === 0 ? `  ${severity}` : "").padEnd(indent) + line,
+  );
 }
 
 function shortened(lines: readonly string[]): readonly string[] {
