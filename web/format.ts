@@ -19,16 +19,27 @@ const HAS_CENTS = /USD|EUR|^(?:DAI|GBP|CHF|JPY|CAD|AUD|TRY|BRL|INR|KRW|HKD|CNY)$
 let countsInCoins = false;
 
 /** A page shows one run, whose quote assets decide how all money is rounded. */
-export function roundMoneyFor({ markets }: RunInfo): void {
-  countsInCoins = markets.some(({ quote }) => !HAS_CENTS.test(quote));
+export function roundMoneyFor(run: RunInfo): void {
+  countsInCoins = hasCoinQuote(run);
+}
+
+function hasCoinQuote({ markets }: RunInfo): boolean {
+  return markets.some(({ quote }) => !HAS_CENTS.test(quote));
 }
 
 /** Rounds to cents. Where a coin is the currency, an amount below one keeps its digits, which may be all that it has. */
 export function moneyText(value: Money | undefined): string {
+  return roundedText(value, countsInCoins);
+}
+
+/** As `moneyText`, for a run beside the one that the page shows. */
+export function moneyTextIn(run: RunInfo, value: Money | undefined): string {
+  return roundedText(value, hasCoinQuote(run));
+}
+
+function roundedText(value: Money | undefined, isInCoins: boolean): string {
   if (value === null || Number.isNaN(Number(value))) return UNKNOWN;
-  return (countsInCoins && Math.abs(Number(value)) < 1 ? FRACTION : CENTS)
-    .format(value as `${number}`)
-    .replace("-", "−");
+  return (isInCoins && Math.abs(Number(value)) < 1 ? FRACTION : CENTS).format(value as `${number}`).replace("-", "−");
 }
 
 /** The most decimals that `moneyText` shows. */

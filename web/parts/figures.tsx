@@ -1,15 +1,15 @@
-import { moneyText } from "../format.ts";
-import type { Money } from "../../src/runs/dashboard/state.ts";
+import { moneyText, moneyTextIn } from "../format.ts";
+import type { Money, RunInfo } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
 /** A gain or loss, with a sign and an arrow so that colour never stands alone. A unit after it is dropped. */
-export function Profit({ value }: { value: Money }): ReactNode {
+export function Profit({ value, run }: { value: Money; run?: RunInfo }): ReactNode {
   const decimal = value?.split(" ")[0];
   const amount = Number(decimal);
   return (
     <span className={`arrow ${amount > 0 ? "gain" : amount < 0 ? "loss" : "muted"}`}>
       {amount > 0 && "+"}
-      {moneyText(decimal)}
+      {run === undefined ? moneyText(decimal) : moneyTextIn(run, decimal)}
     </span>
   );
 }

@@ -14,6 +14,9 @@ import { WhatDiffers } from "../time/what-differs.tsx";
 import { ReportPanel } from "./results.tsx";
 import { StoredComparison } from "./stored-comparison.tsx";
 
+/** The share by which two curves may begin apart, and still be drawn as amounts. */
+const ALIKE_MAX = 0.01;
+
 export function ComparisonView(): ReactNode {
   const {
     address: { other },
@@ -75,14 +78,15 @@ function Notice({ title, text }: { title: string; text: string }): ReactNode {
 function SideBySide({ own, other }: MomentPair): ReactNode {
   const { deskIndex, market } = useFlight();
   const isEquity = hasEquity(own) && hasEquity(other);
-  const data = useMemo(() => {
-    const series = [own, other].map((state): UPlot.AlignedData => {
-      const [times, values] = isEquity ? equitySeries(state, deskIndex) : priceSeries(state, market);
-      // Backtests line up by date, other runs by their start.
-      const shiftNs = own.run.isOnBars && other.run.isOnBars ? state.run.startNs - own.run.startNs : 0;
-      return [Array.from(times, (timeNs) => timeNs + shiftNs), values];
-    });
-    return UPlot.join(series);
+  const [data, heading] = useMemo(() => {
+    const series = [own, other].map((state) =>
+      isEquity ? equitySeries(state, deskIndex) : priceSeries(state, market),
+    );
+    const [first, second] = series.map(([, values]) => firstOf(values));
+    // Amounts in two currencies, or far apart, would leave one curve flat.
+    const isAlike = assetOf(own, deskIndex) === assetOf(other, deskIndex) && Math.abs(second / first - 1) < ALIKE_MAX;
+    if (isAlike || !(first > 0 && second > 0)) return [UPlot.join(series), isEquity ? "Equity" : "Price"] as const;
+    return [UPlot.join(series.map(inPercent)), isEquity ? "Return, %" : "Price change, %"] as const;
   }, [own.history, other, deskIndex, market]);
   const title = other.run.name === `${own.run.name}-fork` ? "The fork" : "The other run";
   return (
@@ -93,7 +97,7 @@ function SideBySide({ own, other }: MomentPair): ReactNode {
         </p>
       ))}
       <div className="view comparison">
-        <Panel title={isEquity ? "Equity" : "Price"} note={`Solid: this run. Dashed: ${title.toLowerCase()}.`}>
+        <Panel title={heading} note={`Solid: this run. Dashed: ${title.toLowerCase()}.`}>
           <SeriesChart label="Both runs over time" data={data} />
         </Panel>
         <WhatDiffers own={own} other={other} title={title} />
@@ -102,6 +106,20 @@ function SideBySide({ own, other }: MomentPair): ReactNode {
       </div>
     </>
   );
+}
+
+function assetOf({ run, now }: DashboardState, deskIndex: number): string | undefined {
+  return (now.desks.at(deskIndex) ?? now.desks.at(0))?.asset ?? run.markets.at(0)?.quote;
+}
+
+function firstOf(values: UPlot.AlignedData[number]): number {
+  return Array.from(values).find((value) => typeof value === "number") ?? NaN;
+}
+
+/** The change since the first value. */
+function inPercent([times, values]: UPlot.AlignedData): UPlot.AlignedData {
+  const first = firstOf(values);
+  return [times, Array.from(values, (value) => (typeof value === "number" ? 100 * (value / first - 1) : null))];
 }
 
 function Standing({
@@ -113,6 +131,7 @@ function Standing({
   note: string | undefined;
   state: DashboardState;
 }): ReactNode {
+  const asset = assetOf(state, useFlight().deskIndex);
   return (
     <Panel title={`${title} at ${clockText(state.run, state.now.timeNs)}`} note={note}>
       <Table
@@ -120,7 +139,7 @@ function Standing({
         empty={["No agents", "This scenario has no population."]}
         columns={[
           ["Agent", 2, ({ name }) => agentText(name), "text"],
-          ["P&L", 2, ({ profit }) => <Profit value={profit} />],
+          [asset === undefined ? "P&L" : `P&L, ${asset}`, 2, ({ profit }) => <Profit value={profit} run={state.run} />],
           ["Fills", 1, ({ fills }) => numberText(fills)],
           ["Denied", 1, ({ denied }) => numberText(denied)],
         ]}
