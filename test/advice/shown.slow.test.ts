@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 
+import { BacktestSource } from "../../src/dashboard/backtest/backtest-source.ts";
+import { tradeList } from "../../src/runs/dashboard/trades/trade-list.ts";
 import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import type { DecisionRecord } from "../../src/runs/decisions/decision-record.ts";
 import { Workplace } from "../e2e/command-line.ts";
@@ -52,11 +54,12 @@ test("a swarm's dashboard has each member's questions, and the one that opened e
   await playback.advance({ timeNs: Infinity, event: Infinity });
   const { feed } = playback;
   expect(feed.update({} as never).history.decisions).toHaveLength(24);
-  const trades = (await feed.trades?.list(null))?.trades ?? [];
+  const stored = new BacktestSource(place.file("runs/latest")).trades;
+  const { trades } = tradeList(await stored.trades(null));
   expect(trades).toHaveLength(4);
   for (const trade of trades) {
-    const chart = await feed.trades?.chart(trade, null);
-    expect(chart?.question).toMatchObject({ agent: trade.agent, snapshot: { bar: trade.tag === MARKUP ? 1 : 4 } });
+    const chart = await stored.chart(trade, null);
+    expect(chart.question).toMatchObject({ agent: trade.agent, snapshot: { bar: trade.tag === MARKUP ? 1 : 4 } });
   }
 });
 
@@ -99,6 +102,6 @@ test("on paper, an answer reaches the chats as text, and the status, the results
   expect((await paper.ended).stdout).toMatch(/adviser +model +questions.*\n +risk +script/);
 
   const source = new SessionTrades(own.file("runs/latest"));
-  const [trade] = (await source.list(null)).trades;
+  const [trade] = tradeList(await source.trades(null)).trades;
   expect((await source.chart(trade, null)).question?.answer).toEqual({ qty: 0.001, why: MARKUP });
 });

@@ -95,7 +95,7 @@ function onDesk(bids: readonly number[], script: Script, setting: Setting = {}) 
   const world = new World(scenarioOf(setting), { journal: discardingJournal, factories });
   const [desk] = world.desks;
   const [deals, alerts] = [[] as string[], new Set<string>()];
-  const news = new PositionChanges(desk, { fills: [], entryFees: {} } as unknown as NewsMemory);
+  const news = new PositionChanges(desk, { fills: [] } as unknown as NewsMemory);
   watchFills(desk, (fill) => {
     fills.push(valueFill(desk, fill));
     deals.push(`${Math.floor(fill.venueTimeNs / 60e9)}m ${fill.side === 0 ? "+" : "-"}${fill.qtyLots}`);

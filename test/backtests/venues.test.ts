@@ -12,6 +12,7 @@ import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { openSeries } from "../../src/data/bars.ts";
 import { writeBars } from "../../src/data/series/write-bars.ts";
 import { Workplace } from "../e2e/command-line.ts";
+import { BacktestSource } from "../../src/dashboard/backtest/backtest-source.ts";
 import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import { reduce } from "../../src/runs/dashboard/reduce.ts";
 
@@ -200,7 +201,7 @@ test("downloads bring their venues and their funding, and the run replays", asyn
   expect(shown.markets.map(({ venue }) => venue)).toEqual(["binance", "binance-usdm"]);
   expect(Number(now.agents[0].profit)).toBe(-6.92);
   for (const [market, { lastTicks }] of now.markets.entries()) {
-    const chart = await playback.feed.charts.chart({ agent: now.agents[0].name, market });
+    const chart = new BacktestSource(place.file("runs/latest")).charts?.chart({ agent: now.agents[0].name, market });
     expect(chart?.candles.at(-1)?.close).toBeCloseTo(Number(lastTicks) * Number(shown.markets[market].tick));
   }
 });

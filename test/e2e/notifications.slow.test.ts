@@ -72,7 +72,7 @@ test("paper trades while the chats are down, tells them later, ends without alar
         : readFileSync(path),
     )
     .join();
-  expect([stored.includes("entryFees"), stored.includes(CHAT_TOKEN)]).toEqual([true, false]);
+  expect([stored.includes("profitBefore"), stored.includes(CHAT_TOKEN)]).toEqual([true, false]);
   expect(JSON.stringify(output)).not.toContain(CHAT_TOKEN);
 });
 

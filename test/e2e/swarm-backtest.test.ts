@@ -7,6 +7,8 @@ import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { settleRequest } from "../../src/backtest/inputs/backtest-request.ts";
 import type { BacktestSummary } from "../../src/backtest/results/backtest-output.ts";
 import type { SweepSummary } from "../../src/backtest/sweep/sweep-output.ts";
+import { BacktestSource } from "../../src/dashboard/backtest/backtest-source.ts";
+import { shownTrade, tradeList } from "../../src/runs/dashboard/trades/trade-list.ts";
 import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import { END } from "../../src/dashboard/playback/playback.ts";
 import { findRuns } from "../../src/dashboard/project/find-runs.ts";
@@ -203,28 +205,36 @@ test("the queue refuses a member that a worker would look for on its own disk", 
 
 test("the dashboard shows the members, and each trade on its own member's chart", async () => {
   const place = newPlace();
-  const played = async (...args: string[]): ReturnType<typeof backtestPlayback> => {
+  const stored = async (...args: string[]) => {
     const { run = "" } = await summaryOf(place, ...args, "--no-check");
+    const source = new BacktestSource(place.file(run));
     const playback = await backtestPlayback({ folder: place.file(run) });
     await playback.advance(END);
-    return playback;
+    expect(playback.problems).toEqual([]);
+    const [end, replayed] = [source, playback.feed].map((each) => reduce(undefined, each.update({} as never)));
+    expect(end.now.agents).toMatchObject(
+      replayed.now.agents.map(({ name, positionLots, fills }) => ({ name, positionLots, fills })),
+    );
+    expect([end.now.markets, end.now.timeNs]).toEqual([replayed.now.markets, replayed.now.timeNs]);
+    const shown = (key: string) => shownTrade(source.trades, null, { key });
+    return { ...end, shown, trades: await source.trades.trades(null) };
   };
-  const swarm = await played(...PAIR);
-  expect(swarm.problems).toEqual([]);
-  const { now, history } = reduce(undefined, swarm.feed.update({} as never));
-  const { trades = [] } = (await swarm.feed.trades?.list(null)) ?? {};
+  const swarm = await stored(...PAIR);
+  const { now, history } = swarm;
   expect(now.agents.map(({ name }) => name)).toEqual(["down", "up"]);
   expect(history.fills).toHaveLength((now.agents[0].fills ?? 0) + (now.agents[1].fills ?? 0));
 
-  for (const [at, name] of ["down", "up"].entries()) {
-    const alone = await played(`${name}.ts`, "--cash", "5000");
-    const [agent] = reduce(undefined, alone.feed.update({} as never)).now.agents;
+  for (const [at, member] of ["down", "up"].entries()) {
+    const alone = await stored(`${member}.ts`, "--cash", "5000");
+    const [agent] = alone.now.agents;
     expect(now.agents[at]).toMatchObject({ positionLots: agent.positionLots, fills: agent.fills });
     expect(Number(now.agents[at].profit)).toBeCloseTo(Number(agent.profit), 4);
-    const own = trades.filter((trade) => trade.agent === name);
-    expect(own).toEqual((await alone.feed.trades?.list(null))?.trades);
-    for (const trade of own.slice(0, 8))
-      expect(await swarm.feed.trades?.chart(trade, null)).toEqual(await alone.feed.trades?.chart(trade, null));
+    const own = tradeList(swarm.trades, { member }).trades;
+    expect(own).toEqual(tradeList(alone.trades).trades.map((trade) => Object.assign(trade, { member })));
+    for (const { key } of own.slice(0, 8)) {
+      const { candles, exits, fills } = await alone.shown(key);
+      expect(await swarm.shown(key)).toMatchObject({ candles, exits, fills });
+    }
   }
 });
 

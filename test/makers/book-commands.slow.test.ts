@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { rowsOf, snapshot, writeRows } from "./made-up-books.ts";
+import { BacktestSource } from "../../src/dashboard/backtest/backtest-source.ts";
 import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import { reduce } from "../../src/runs/dashboard/reduce.ts";
 
@@ -27,7 +28,8 @@ test("a hedged maker on two venues and days is backtested, replayed, shown, and 
   const { now } = reduce(undefined, playback.feed.update({} as never));
   expect(playback.problems).toEqual([]);
   expect(stdout).toContain(`${Number(now.agents[0].profit).toFixed(2)} USDT`);
-  expect(now.agents[0].charts).toBeUndefined();
+  const [stored] = new BacktestSource(place.file("runs/latest")).update({} as never).now.agents;
+  expect([stored.charts, stored.positionLots]).toEqual([undefined, now.agents[0].positionLots]);
   const swept = await place.json("sweep", HEDGED, ...TERMS, "--vary", "edgeBp=2,90");
   expect(swept).toMatchObject({ best: { parameters: { edgeBp: 90 } } });
 });

@@ -3,7 +3,10 @@ import { hash } from "node:crypto";
 import { cpSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
 import { EDITION } from "../../src/core/edition.ts";
-import { RecordedSource } from "../../src/dashboard/recorded-source.ts";
+import { BacktestSource } from "../../src/dashboard/backtest/backtest-source.ts";
+import { checkedBacktestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
+import { END } from "../../src/dashboard/playback/playback.ts";
+import { tradeList } from "../../src/runs/dashboard/trades/trade-list.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
@@ -34,13 +37,6 @@ function copyAs(name: string, edition: number, settings: object): string {
   return name;
 }
 
-async function opened(name: string): Promise<RecordedSource> {
-  const source = new RecordedSource({ folder: place.file(name), runs: place.path }, new AbortController().signal);
-  await source.loaded;
-  source.archive.close();
-  return source;
-}
-
 test("replay names the first fill that differs, and exits with 3 only for an earlier edition", async () => {
   const earlier = await place.run("replay", copyAs("earlier", EDITION - 1, { fee: 0.01 }));
   expect(earlier.stdout).toMatch(/fills differ from 2024-01-02.*rules have changed.*stored result stands/s);
@@ -57,26 +53,34 @@ test("removed settings do not keep a backtest from replaying, and compare names 
 });
 
 test.each([
-  ["an earlier edition's rerun differs", () => copyAs("differs", EDITION - 1, { fee: 0.01 })],
-  ["a rerun of today's edition differs", () => copyAs("differs-today", EDITION, { fee: 0.01 })],
-  [
-    "there is no rerun, and only trades.csv",
-    () => {
-      rmSync(place.file(`${copyAs("fails", EDITION - 1, { benchmark: "NONE" })}/trades.json`));
-      return "fails";
-    },
-  ],
-])("if %s, the dashboard has the stored trades and equity alone", async (_, copy) => {
-  const source = await opened(copy());
-  const stored = await source.trades?.list(null);
-  const replayed = await (await opened("today")).trades?.list(null);
-  const profits = replayed?.trades.map(({ profit }): unknown => expect.closeTo(profit, 8));
+  ["an earlier edition's rerun differs", EDITION - 1, /rules have changed/],
+  ["a rerun of today's edition differs", EDITION, /differs from the stored result/],
+])("if %s, the dashboard has all that was stored, and refuses to go back in time", async (name, edition, why) => {
+  const folder = place.file(copyAs(name.replaceAll(/\W/g, ""), edition, { fee: 0.01 }));
+  const [source, today] = [folder, place.file("today")].map((each) => new BacktestSource(each));
+  expect(tradeList(await source.trades.trades(null))).toEqual(tradeList(await today.trades.trades(null)));
+  const playToEnd = async () => (await checkedBacktestPlayback({ folder })).advance(END);
+  await expect(playToEnd()).rejects.toThrow(why);
+});
+
+test.each([
+  ["0.4.0", ["charts.bin"]],
+  ["0.1.0", ["charts.bin", "trades.json", "performance.json"]],
+])("a run with the files of %s shows its trades and equity, and says what it lacks", async (name, later) => {
+  copyAs(name, EDITION - 1, {});
+  for (const file of later) rmSync(place.file(`${name}/${file}`));
+  const [source, today] = [name, "today"].map((each) => new BacktestSource(place.file(each)));
+  const profits = tradeList(await today.trades.trades(null)).trades.map(({ profit }) => profit);
   expect(profits).toHaveLength(4);
-  expect(stored?.trades.map(({ profit }) => profit)).toEqual(profits);
-  expect(stored?.curve?.at(-1)?.[1]).toBeCloseTo(
-    replayed?.trades.reduce((sum, { profit }) => sum + profit, 0) ?? NaN,
+  expect(tradeList(await source.trades.trades(null)).trades.map(({ profit }) => profit)).toEqual(
+    profits.map((profit): unknown => expect.closeTo(profit, 8)),
+  );
+  expect(source.update({} as never).history.points.at(-1)?.profits[0]).toBeCloseTo(
+    profits.reduce((sum, profit) => sum + profit),
     6,
   );
-  expect([source.events, source.charts, source.status.showsStoredTrades]).toEqual([0, undefined, true]);
-  expect(source.status.can).toEqual(["report", "summary"]);
+  expect(source.status.can).toEqual(name === "0.4.0" ? ["report", "summary"] : ["report"]);
+  expect(source.status.problems.join(" ")).toMatch(
+    /no candles.*charts\.bin is missing.*again: tradeswarm backtest switcher/,
+  );
 });

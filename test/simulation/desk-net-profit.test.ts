@@ -75,7 +75,7 @@ function play({ short, reports = "USD" }: { short: number; reports?: string }) {
   const world = new World(scenario, { journal: discardingJournal, factories });
   const tracker = RunTracker.attach(world) ?? expect.unreachable();
   const [desk] = world.desks;
-  const chat = new PositionChanges(desk, { market: "", fills: [], entryFees: {}, alerts: {} });
+  const chat = new PositionChanges(desk, { market: "", fills: [], alerts: {} });
   desk.observers.add({ onFunding: (share) => chat.onFunding(share) });
   world.kernel.run(60e9);
   const { trades, overheads } = tracker.finish(summarize(world, "time"));

@@ -37,6 +37,8 @@ export class BacktestCharts {
   readonly #lanes: Lane[] = [];
   /** By symbol and interval: bars that are simply the data's, which the members of a swarm share. */
   readonly #ofData = new Map<string, CandleTable>();
+  /** Strategies that decide on order books alone. The overview shows the market's chart for them. */
+  readonly #withoutBars = new Set<Stage>();
   #overview: Overview | undefined;
   #blockRows = BLOCK_ROWS_MAX;
 
@@ -57,7 +59,10 @@ export class BacktestCharts {
         if (!isOfData) universe.seriesOf(market).follow(candles);
         lanes.set(market, { agent, stage, sleeve, candles, lines: [] });
       }
-      this.#lanes.push(...lanes.values());
+      for (const lane of lanes.values()) {
+        this.#lanes.push(lane);
+        lane.sleeve.host.agent.onFollow = ({ hasOnBar }) => void (hasOnBar || this.#withoutBars.add(stage));
+      }
       universe?.logLines((market, names) => {
         const table = this.#open([1, ...names.map(() => 1)]);
         lanes.get(market)?.lines.push({ names, table: this.#placeOf(table), lasts: true });
@@ -184,7 +189,9 @@ export class BacktestCharts {
         fills: own.reduce((sum, at) => sum + fillCounts[at], 0),
         denied: null,
         state: "trading",
-        charts: { markets: own.map((at) => lanes[at].market), intervalMs: stage.barMs, hasOnBook: false },
+        ...(!this.#withoutBars.has(stage) && {
+          charts: { markets: own.map((at) => lanes[at].market), intervalMs: stage.barMs, hasOnBook: false },
+        }),
       };
     });
   }

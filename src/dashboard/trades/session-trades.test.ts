@@ -6,6 +6,7 @@ import { deskView } from "../../runs/dashboard/desk-view.ts";
 import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import { reduce } from "../../runs/dashboard/reduce.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
+import { tradeList } from "../../runs/dashboard/trades/trade-list.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../testing/desk/unattended-desk.ts";
 import { closeOperation } from "../../trading/close-position.ts";
 import { DeskResults } from "../../live/results/desk-results.ts";
@@ -47,7 +48,7 @@ describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
     close().run(3);
     expect([rig.held(), rig.held(2), stops()]).toEqual([0, lots, [[2, 297_000]]]);
     expect(rig.desk.agents.contingent.exitsOf(1, 0).size).toBe(0);
-    expect((await source.list(null)).trades).toMatchObject([
+    expect(tradeList(await source.trades(null)).trades).toMatchObject([
       { agent: "a-2", exitReason: undefined },
       { agent: "a-1", exitReason: "operator" },
     ]);
@@ -102,7 +103,7 @@ test("trades, their stops, the curve and the deck's history span a crash that to
   rig.submit(BRACKET).run(2).move(305_100).run(2).move(300_000).run(1).submit(BRACKET).run(2).crash();
   appendFileSync(join(folder, "charts.ndjson"), '{"agent":"a-');
   rig.move(296_000).run(2).start().run(12).move(300_000).run(1).submit(BRACKET).run(2);
-  const { trades, curve = [] } = await source.list(null);
+  const { trades, curve = [] } = tradeList(await source.trades(null));
   expect(trades.map(({ exitReason }) => exitReason)).toEqual([undefined, "stop", "takeProfit"]);
   for (const trade of trades)
     expect((await source.chart(trade, null)).exits[0]).toMatchObject({ stop: 2_970, target: 3_050 });

@@ -4,19 +4,20 @@ import { tradeChart } from "../../runs/dashboard/trades/trade-chart.ts";
 import type { ChartRow, TradeChart, Trades, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 import { tradesInMemory } from "../../runs/dashboard/trades/trade-list.ts";
 import { pairsJoined } from "../../runs/performance/hedged-trades.ts";
+import { withMembers } from "../../runs/performance/whole-trades.ts";
+import { quotedExit } from "../../runs/events/desk-fills.ts";
 import { RoundTrips } from "../../runs/performance/round-trips.ts";
-import { attributeFills, type SessionFill } from "../../runs/performance/sources/session-fills.ts";
+import { asQuoted, type SessionFill } from "../../runs/performance/sources/session-fills.ts";
 import type { RoundTrip } from "../../runs/performance/track-record.ts";
-import type { FillRow } from "../../runs/summary/session-results.ts";
 import { originUnixMsOf } from "../../live/exchange-link/exchange-journal.ts";
 import { readSummary } from "../../live/results/session-report.ts";
 import { resultRows, sampledEquity } from "./result-rows.ts";
 import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
-import { readFunding } from "../../runs/performance/sources/session-record.ts";
+import { readFunding, sessionFills } from "../../runs/performance/sources/session-record.ts";
 import { fundedTrades } from "../../runs/performance/trade-funding.ts";
 
-/** The trades of paper and live desks over all their starts, from their results. Money is in each market's quote asset. */
+/** The trades of paper and live desks over all their starts, from their results. Money is in the reporting asset, as in `trades.csv`. */
 export class SessionTrades implements TradeSource {
   readonly #folder: string;
 
@@ -27,20 +28,26 @@ export class SessionTrades implements TradeSource {
 
   async trades(desk: string | null): Promise<Trades> {
     const folder = this.#resultsOf(desk);
-    const { market = "", timeNs = 1 } = readSummary(folder) ?? {};
-    const [{ fills, rates }, equity] = await Promise.all([readFills(folder), sampledEquity(folder, timeNs)]);
+    const { market = "", timeNs = 1, members, agents = [] } = readSummary(folder) ?? {};
+    const [{ fills, rates }, equity] = await Promise.all([quotedFills(folder), sampledEquity(folder, timeNs)]);
     const closed: RoundTrip[] = [];
     const trips = new RoundTrips((trip) => closed.push(trip));
-    for (const fill of fills) trips.add(fill);
-    const open = trips.openAt(
-      Math.max(timeNs / 1e6, fills.at(-1)?.timeMs ?? 0),
-      ({ instrument, side }) =>
-        (equity.at(-1)?.quotes?.[instrument]?.[side === "buy" ? 0 : 1] ?? NaN) / (rates.get(instrument) ?? 1),
-    );
-    const payments = await readFunding(folder, 0, ({ paid }) => Number(paid));
+    for (const fill of fills)
+      if (fill.cause === "split") trips.splitBy(fill);
+      else trips.add(fill);
+    const open = trips.openAt(Math.max(timeNs / 1e6, fills.at(-1)?.timeMs ?? 0), (entry) => {
+      const rate = rates.get(entry.instrument) ?? 1;
+      const price = (quotedExit(equity.at(-1)?.quotes, entry) ?? NaN) / rate;
+      return rate === 1 || !(price > 0)
+        ? price
+        : { price, pointValue: fills.findLast(({ instrument }) => instrument === entry.instrument)?.pointValue };
+    });
+    const payments = await readFunding(folder, 0);
+    const whole = pairsJoined(fundedTrades([...closed, ...open], payments));
+    const byAgent = new Map(members === undefined ? [] : agents.map(({ name, strategy }) => [name, strategy]));
     return {
       originMs: originUnixMsOf(market) || null,
-      ...tradesInMemory(pairsJoined(fundedTrades([...closed, ...open], payments))),
+      ...tradesInMemory(withMembers(whole, byAgent)),
       curve: equity.map((row) => [row.timeNs / 1e6, Number(row.profit)]),
       problems: [],
     };
@@ -48,7 +55,7 @@ export class SessionTrades implements TradeSource {
 
   async chart(trade: RoundTrip, desk: string | null): Promise<TradeChart> {
     const folder = this.#resultsOf(desk);
-    const { fills } = await readFills(folder);
+    const { fills } = await quotedFills(folder);
     const chart = await tradeChart(
       trade,
       resultRows<ChartRow>(folder, "charts"),
@@ -66,24 +73,13 @@ export class SessionTrades implements TradeSource {
   }
 }
 
-/** @returns also, by symbol, what its quote asset was last worth in the reporting asset */
-async function readFills(folder: string): Promise<{ fills: SessionFill[]; rates: Map<string, number> }> {
-  const rates = new Map<string, number>();
-  const read = async (file: "fills" | "transfers"): Promise<SessionFill[]> => {
-    const fills: SessionFill[] = [];
-    for await (const { timeNs, agent, venue, symbol, side, valued, cause, ...row } of resultRows<FillRow>(
-      folder,
-      file,
-    )) {
-      const [price, qty] = [Number(row.price), Number(row.qty)];
-      const rate = (valued?.price ?? price) / price || 1;
-      const fee = (valued?.fee ?? Number(row.fee)) / rate;
-      rates.set(symbol, rate);
-      fills.push({ ...valued, timeMs: timeNs / 1e6, agent, venue, instrument: symbol, side, price, qty, fee, cause });
-    }
-    return fills;
-  };
-  const fills = attributeFills(await read("fills"), await read("transfers"));
+/** The fills of `trades.csv`, at the prices that their markets show. */
+async function quotedFills(folder: string): Promise<{ fills: SessionFill[]; rates: Map<string, number> }> {
+  const valued = await sessionFills(folder, 0);
+  const rates = new Map(valued.map(({ instrument, price, quotedPrice }) => [instrument, price / quotedPrice || 1]));
   // The dust that the house collects is no trade.
-  return { fills: fills.filter(({ agent, cause }) => agent !== "house" || cause !== "dust"), rates };
+  const fills = valued
+    .filter(({ agent, cause }) => agent !== "house" || cause !== "dust")
+    .map((fill) => asQuoted(fill));
+  return { fills, rates };
 }

@@ -120,9 +120,11 @@ export class DeskNews implements DeskObserver {
       const text = changeText(change, this.#desk, holdings);
       this.#logTrade(text);
       if (!this.#isMakersRoutine(change)) this.#tell("trade", text, this.#msOf(change.first.venueTimeNs));
-      if (day === undefined || !change.isExit) continue;
+      // One leg of a pair wins what the other loses, so a pair counts once, at its end.
+      const profit = change.isOfPair === true ? change.pairProfit : change.profit;
+      if (day === undefined || !change.isExit || profit === undefined) continue;
       day.exits++;
-      if (change.profit > 0) day.wins++;
+      if (profit > 0) day.wins++;
     }
     this.#save();
   }
@@ -205,7 +207,7 @@ export class DeskNews implements DeskObserver {
 }
 
 function changeText(change: PositionChange, { options }: Desk, holdings: readonly HoldingStatus[]): string {
-  const { first, isExit, qty, notional, entryNotional, profit, cost, heldQty } = change;
+  const { first, isExit, qty, notional, entryNotional, profit, cost, heldQty, pairProfit } = change;
   const { instrument } = options.listing.markets[first.market].listed;
   const onGrid = (value: number, grid = instrument.tick): string =>
     formatOnGrid(Math.round(value / Number(grid.text)), grid);
@@ -216,8 +218,11 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
     const { byExchange, exit, tag = "order" } = first;
     const ownReason = exit === undefined ? tag : (REASONS[exit] ?? exit);
     const reason = byExchange === undefined ? ownReason : EXCHANGE_REASONS[byExchange];
-    const result = `${signed(profit)} ${options.listing.assets.assets[options.reportingAsset].code} (${signed((100 * profit) / cost)}%)`;
-    return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}`;
+    const { code } = options.listing.assets.assets[options.reportingAsset];
+    const result = `${signed(profit)} ${code} (${signed((100 * profit) / cost)}%)`;
+    const ofLeg = change.isOfPair === true ? "; one leg of a hedged pair" : "";
+    const ofPair = pairProfit === undefined ? ofLeg : `; the hedged pair has made ${signed(pairProfit)} ${code}`;
+    return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}${ofPair}`;
   }
   const {
     stopPrices = [],

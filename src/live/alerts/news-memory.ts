@@ -7,8 +7,8 @@ const memory = z.object({
   market: z.string(),
   /** The latest fills and funding payments that were reported. */
   fills: z.array(z.string()).default(() => []),
-  /** By open position: the fees of its entries and its funding, per unit held. */
-  entryFees: z.record(z.string(), z.number()).default(() => ({})),
+  /** By agent and asset: what the closed legs of a hedged pair have made, until its last leg is closed. */
+  pairs: z.record(z.string(), z.number()).optional(),
   /** By open position in a foreign currency: what 1 of that was worth at its entries. */
   entryRates: z.record(z.string(), z.number()).optional(),
   /** By chat and alert, until the alert is over. */

@@ -3,7 +3,10 @@ import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts"
 import { SIDE_NAMES } from "../../model/side.ts";
 import { valueFill, valueFunding, watchFills } from "../../runs/events/desk-fills.ts";
 import type { SessionFill } from "../../runs/performance/sources/session-fills.ts";
-import { attributeFills } from "../../runs/performance/sources/session-fills.ts";
+import { asQuoted, attributeFills } from "../../runs/performance/sources/session-fills.ts";
+import { assetKeyOf } from "../../runs/performance/hedged-trades.ts";
+import { netSoFar, type Position, RoundTrips } from "../../runs/performance/round-trips.ts";
+import type { RoundTrip } from "../../runs/performance/track-record.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { NewsMemory } from "./news-memory.ts";
 import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
@@ -12,6 +15,9 @@ import type { FundingPaid } from "../../runs/performance/trade-funding.ts";
 
 /** Far more than a crash can take from the journal. */
 const FILLS_REMEMBERED = 1_000;
+
+/** An exchange rate that is this near to 1 is the rounding of a position in the reporting asset itself. */
+const RATE_NOISE = 1e-9;
 
 const NOTHING_YET = { qty: 0, notional: 0, entryNotional: 0, profit: 0, cost: 0, heldQty: 0 } as const;
 
@@ -28,33 +34,32 @@ export interface PositionChange {
   cost: number;
   /** Afterwards; negative if short. */
   heldQty: number;
+  /** Whether it is an exit from one leg of a hedged pair. */
+  isOfPair?: boolean;
+  /** Set if it has ended that pair: the profit of all legs. */
+  pairProfit?: number;
 }
 
 interface BookedFill extends SessionFill {
   readonly market: number;
-  /** What 1 of the quote asset is worth in the reporting asset, in which `fee` is. */
-  readonly rate: number;
   readonly venueTimeNs: number;
   readonly byExchange: ExchangeClosing | undefined;
   /** An earlier start has reported it, and crashed before the journal had it. */
   readonly isKnown: boolean;
 }
 
-interface Basis {
-  lots: number;
-  price: number;
-}
-
 /**
- * Turns a desk's fills into entries and exits. The exits of a trade, and the funding that is listed after its last one,
- * add up to its profit in `trades.csv`.
+ * Turns a desk's fills into entries and exits, by the same record of each trade as `trades.csv` has. The exits of a trade,
+ * and the funding that is listed after its last one, add up to its profit there.
  */
 export class PositionChanges {
   readonly #desk: Desk;
   readonly #memory: NewsMemory;
   readonly #known: ReadonlySet<string>;
-  /** The positions as they were before the fills that wait here. */
-  readonly #bases = new Map<string, Basis>();
+  /** The trades as they were before the fills that wait here. */
+  readonly #trips = new RoundTrips(() => undefined);
+  /** The sum of the profits that each one's exits have been told with. */
+  readonly #told = new WeakMap<Position, number>();
   readonly #fills: BookedFill[] = [];
   readonly #transfers: BookedFill[] = [];
   readonly #changes: PositionChange[] = [];
@@ -64,22 +69,9 @@ export class PositionChanges {
     this.#desk = desk;
     this.#memory = memory;
     this.#known = new Set(memory.fills);
-    for (const [agent, { name, positions }] of desk.path.portfolio.subAccounts.entries()) {
-      for (const [market, { lots, average, listed }] of positions.entries()) {
-        if (lots === 0) continue;
-        const ticks = Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits);
-        const { tick, multiplier = 1 } = listed.instrument;
-        const price = ticks * Number(tick.text);
-        const key = this.#keyOf(name, market);
-        this.#bases.set(key, { lots, price });
-        // A crash may have come between a booking and its message, so the books know the costs best.
-        const { heldCost } = desk.path.history.resultsOf(agent, market);
-        if (heldCost === undefined) continue;
-        const qty = lots * this.#lotOf(market);
-        memory.entryFees[key] =
-          ((heldCost - qty * price * multiplier) / Math.abs(qty)) * (memory.entryRates?.[key] ?? 1);
-      }
-    }
+    for (const [agent, { positions }] of desk.path.portfolio.subAccounts.entries())
+      for (const [market, { lots }] of positions.entries())
+        if (lots !== 0 && agent !== HOUSE) this.#reopen(agent, market);
     watchFills(desk, (fill, agent, cause) => this.#add(fill, agent, cause));
   }
 
@@ -99,21 +91,39 @@ export class PositionChanges {
   onFunding(share: FundingShare): void {
     const { agent, market, atNs, party } = share;
     const payment = valueFunding(this.#desk, share);
-    const key = this.#keyOf(payment.agent, market);
-    const id = `${key} funding ${atNs} ${party}`;
+    const id = `${keyOf(payment)} funding ${atNs} ${party}`;
     if (agent === HOUSE) return;
     this.#memory.fills.push(id);
     this.#applyFills();
-    const lots = Math.abs(this.#bases.get(key)?.lots ?? 0);
-    const isOpen = lots > 0 && this.#desk.path.history.resultsOf(agent, market).at(atNs)?.closedNs === undefined;
-    const { entryFees } = this.#memory;
-    if (isOpen) entryFees[key] = (entryFees[key] ?? 0) + payment.amount / (lots * this.#lotOf(market));
+    const position = this.#trips.of(payment);
+    const isOfOpenTrade = this.#desk.path.history.resultsOf(agent, market).at(atNs)?.closedNs === undefined;
+    if (position !== undefined && isOfOpenTrade) position.funding += payment.amount;
     else if (!this.#known.has(id)) this.#lateFunding.push(payment);
+  }
+
+  /** Takes up a trade of an earlier start. A crash may have come between a booking and its message, so the books know it best. */
+  #reopen(agent: number, market: number): void {
+    const { portfolio, history } = this.#desk.path;
+    const { name, positions } = portfolio.subAccounts[agent];
+    const { lots, average, listed } = positions[market];
+    const { symbol, tick, lot, multiplier = 1 } = listed.instrument;
+    const where = { agent: name, instrument: symbol, venue: this.#desk.options.markets[market].venue };
+    const price = Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits) * Number(tick.text);
+    const [qty, rate] = [lots * Number(lot.text), this.#memory.entryRates?.[keyOf(where)] ?? 1];
+    const results = history.resultsOf(agent, market);
+    const { heldCost = qty * price * multiplier } = results;
+    const { gain = -heldCost, funding = 0 } = results.heldCost === undefined ? {} : (results.trades.at(-1) ?? {});
+    const told = (gain + heldCost) * rate - funding;
+    const fee = (heldCost - qty * price * multiplier) * rate - told;
+    const side = lots > 0 ? "buy" : "sell";
+    this.#trips.add({ ...where, timeMs: 0, side, price, qty: Math.abs(qty), fee, pointValue: multiplier * rate });
+    const position = this.#trips.of(where);
+    if (position !== undefined) this.#told.set(position, told);
   }
 
   #applyFills(): void {
     for (const fill of attributeFills(this.#fills.splice(0), this.#transfers.splice(0)))
-      if (fill.agent !== this.#desk.roster.agents[HOUSE]) this.#apply(fill as BookedFill, this.#changes);
+      if (fill.agent !== this.#desk.roster.agents[HOUSE]) this.#apply(this.#withRate(fill as BookedFill));
   }
 
   #add(fill: VenueFill, agent: number, cause: string | undefined): void {
@@ -135,8 +145,8 @@ export class PositionChanges {
     (isTransfer ? this.#transfers : this.#fills).push({
       ...valued,
       tag: valued.tag ?? (flatten && `flatten by ${flatten.by}`),
-      price,
-      rate: listed.quoteAsset === options.reportingAsset ? 1 : valued.price / price,
+      ...(listed.quoteAsset === options.reportingAsset && { price }),
+      quotedPrice: price,
       agent: roster.agents[agent],
       venue: options.listing.venues[venue],
       instrument: symbol,
@@ -150,66 +160,76 @@ export class PositionChanges {
     });
   }
 
-  #apply(fill: BookedFill, changes: PositionChange[]): void {
-    const { agent, market, price, cause, pointValue = 1 } = fill;
-    const { entryFees } = this.#memory;
-    const key = this.#keyOf(agent, market);
-    // A desk that has just started may have no exchange rate yet.
-    const rate = fill.rate || (this.#memory.entryRates?.[key] ?? 0);
-    const basis = this.#bases.get(key) ?? { lots: 0, price };
-    this.#bases.set(key, basis);
-    const lot = this.#lotOf(market);
-    const sign = fill.side === "buy" ? 1 : -1;
-    const isExit = basis.lots * sign < 0;
-    const filledLots = Math.round(fill.qty / lot);
-    if (cause === "split") {
-      // The same cost and fees are now those of other lots.
-      const factor = (basis.lots + sign * filledLots) / basis.lots;
-      basis.lots += sign * filledLots;
-      if (factor <= 0) return;
-      basis.price /= factor;
-      entryFees[key] = (entryFees[key] ?? 0) / factor;
-      return;
-    }
-    const lots = isExit ? Math.min(filledLots, Math.abs(basis.lots)) : filledLots;
-    const [qty, heldQty, fee] = [lots * lot, Math.abs(basis.lots) * lot, (fill.fee * lots) / filledLots];
-    const entryFee = entryFees[key] ?? 0;
-    const entryValue = basis.price * (this.#memory.entryRates?.[key] ?? rate);
-    const profit = isExit ? (sign * (entryValue - price * rate) * pointValue - entryFee) * qty - fee : 0;
-    basis.lots += sign * lots;
+  /** A desk that has just started may have no exchange rate yet. */
+  #withRate(fill: BookedFill): BookedFill {
+    const price = fill.price || fill.quotedPrice * (this.#memory.entryRates?.[keyOf(fill)] ?? 0);
+    return asQuoted({ ...fill, price });
+  }
 
-    let change = changes.findLast(({ first }) => first.agent === agent && first.market === market);
+  #apply(fill: BookedFill): void {
+    const { agent, market, price, qty, fee, cause } = fill;
+    const before = this.#trips.of(fill);
+    if (cause === "split") return void this.#trips.splitBy(fill);
+    const exited = before?.first.side === fill.side ? undefined : before;
+    const { lot, multiplier = 1 } = this.#desk.options.markets[market].instrument;
+    if (exited !== undefined && qty - exited.heldQty > Number(lot.text) / 2) {
+      // A reversal is an exit and an entry.
+      const { heldQty } = exited;
+      this.#apply({ ...fill, qty: heldQty, fee: (fee * heldQty) / qty });
+      return this.#apply({ ...fill, qty: qty - heldQty, fee: fee - (fee * heldQty) / qty });
+    }
+
+    let change = this.#changes.findLast(({ first }) => first.agent === agent && first.market === market);
     // Lots that go as a fee or as dust belong to the fill before them.
-    const isIncidental = cause === "fee" || cause === "dust";
-    if (!isIncidental) {
+    if (cause !== "fee" && cause !== "dust") {
+      const isExit = exited !== undefined;
       if (change?.isExit !== isExit || !isAlike(change.first, fill))
-        changes.push((change = { first: fill, isExit, ...NOTHING_YET }));
+        this.#changes.push((change = { first: fill, isExit, ...NOTHING_YET }));
       change.qty += qty;
       change.notional += qty * price;
-      change.entryNotional += qty * basis.price;
-      change.cost += qty * entryValue * pointValue;
+      change.entryNotional += exited === undefined ? 0 : (exited.heldNotional * qty) / exited.heldQty;
+      change.cost += exited === undefined ? 0 : (exited.heldMoney * qty) / exited.heldQty;
     }
-    if (change !== undefined) change.heldQty = basis.lots * lot;
-    if (!isExit) {
-      basis.price = (basis.price * heldQty + price * qty) / (heldQty + qty);
-      entryFees[key] = (entryFee * heldQty + fee) / (heldQty + qty);
-      const entryRate = (entryValue * heldQty + price * rate * qty) / (basis.price * (heldQty + qty));
-      if (rate !== 1 || key in (this.#memory.entryRates ?? {})) (this.#memory.entryRates ??= {})[key] = entryRate;
-    } else if (change?.isExit === true) change.profit += profit;
-    else entryFees[key] = entryFee - profit / (heldQty - qty);
-    if (basis.lots === 0)
-      for (const kept of [entryFees, this.#memory.entryRates ?? {}]) Reflect.deleteProperty(kept, key);
-    if (lots < filledLots) this.#apply({ ...fill, qty: (filledLots - lots) * lot, fee: fill.fee - fee }, changes);
+    if (exited !== undefined && change?.isExit === true) this.#exit(fill, exited, change);
+    else this.#trips.add(fill);
+
+    const after = this.#trips.of(fill);
+    if (change !== undefined)
+      change.heldQty = after === undefined ? 0 : after.heldQty * (after.first.side === "buy" ? 1 : -1);
+    const entryRate = after === undefined ? 1 : after.heldMoney / after.heldNotional / multiplier;
+    if (Math.abs(entryRate - 1) > RATE_NOISE) (this.#memory.entryRates ??= {})[keyOf(fill)] = entryRate;
+    else Reflect.deleteProperty(this.#memory.entryRates ?? {}, keyOf(fill));
+    return undefined;
   }
 
-  #lotOf(market: number): number {
-    return Number(this.#desk.options.listing.markets[market].listed.instrument.lot.text);
+  /** An exit bears its share of what the trade has paid and no earlier exit was told with, such as the fees of its entries. */
+  #exit(fill: BookedFill, position: Position, change: PositionChange): void {
+    const told = this.#told.get(position) ?? 0;
+    const [netBefore, share] = [netSoFar(position), Math.min(1, fill.qty / position.heldQty)];
+    this.#trips.add(fill);
+    const profit = netSoFar(position) - netBefore + share * (netBefore - told);
+    this.#told.set(position, told + profit);
+    change.profit += profit;
+    this.#notePair(position, change);
   }
 
-  #keyOf(agent: string, market: number): string {
-    const { markets, venues } = this.#desk.options.listing;
-    return `${agent} ${venues[markets[market].venue]} ${markets[market].listed.instrument.symbol}`;
+  /** The legs of a hedged pair are one trade, whose profit is known once the last of them is closed. */
+  #notePair({ first, trip }: Position, change: PositionChange): void {
+    const key = assetKeyOf(first);
+    const others = this.#trips
+      .allOf(first.agent)
+      .filter((other) => other.first !== first && assetKeyOf(other.first) === key);
+    const pairs = this.#memory.pairs ?? {};
+    change.isOfPair = key in pairs || others.some((other) => other.first.side !== first.side);
+    if (!change.isOfPair || trip === undefined) return;
+    const { [key]: earlier = 0, ...rest } = pairs;
+    this.#memory.pairs = others.length === 0 ? rest : { ...rest, [key]: earlier + trip.profit };
+    if (others.length === 0) change.pairProfit = earlier + trip.profit;
   }
+}
+
+function keyOf({ agent, venue, instrument }: Pick<RoundTrip, "agent" | "venue" | "instrument">): string {
+  return `${agent} ${venue} ${instrument}`;
 }
 
 function isAlike(a: BookedFill, b: BookedFill): boolean {

@@ -47,8 +47,12 @@ export class RoundTrips {
     return this.#positions.size === 0;
   }
 
-  of({ agent, instrument }: Pick<TrackFill, "agent" | "instrument">): Position | undefined {
-    return this.#positions.get(agent)?.get(instrument);
+  of({ agent, instrument, venue }: Pick<TrackFill, "agent" | "instrument" | "venue">): Position | undefined {
+    return this.#positions.get(agent)?.get(venue === undefined ? instrument : `${instrument} ${venue}`);
+  }
+
+  allOf(agent: string): Position[] {
+    return [...(this.#positions.get(agent)?.values() ?? [])];
   }
 
   /** Counts the present prices toward the run-up and drawdown of all open trades. A price of 0 is unknown. */
@@ -127,8 +131,9 @@ export class RoundTrips {
   }
 
   /** The same for a desk, which books a split as shares that come or go at a price of 0. @returns its ratio */
-  splitBy({ agent, instrument, venue, side, qty }: TrackFill): number {
-    const position = this.of({ agent, instrument: venue === undefined ? instrument : `${instrument} ${venue}` });
+  splitBy(fill: TrackFill): number {
+    const { side, qty } = fill;
+    const position = this.of(fill);
     if (position === undefined) return 1;
     const ratio = 1 + (side === position.first.side ? qty : -qty) / position.heldQty;
     position.heldQty *= ratio;
@@ -161,6 +166,11 @@ export class RoundTrips {
 export function gainAt(position: Position, price: number, pointValue = 1): number {
   const gain = position.gain + position.heldQty * price * pointValue - costOf(position, pointValue);
   return (position.first.side === "buy" ? gain : -gain) + position.dividends;
+}
+
+/** What a trade's exits have made so far, less all its fees and funding. */
+export function netSoFar({ first, gain, fees, funding, dividends }: Position): number {
+  return (first.side === "buy" ? gain : -gain) - fees - funding + dividends;
 }
 
 export function noteGain(position: Position, gain: number): void {

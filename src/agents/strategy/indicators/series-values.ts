@@ -170,8 +170,16 @@ export class SeriesValues {
     return () => {
       this.#step = step;
       this.#rowsInStep = rowsInStep;
-      if (this.#count > 0) this.log?.dropAfter(this.#ring[((this.#count - 1) & this.#mask) * this.#width]);
+      if (this.#count > 0 && this.log !== undefined) this.#logRestated(this.log);
     };
+  }
+
+  /** What the strategy has seen stays in the log. The last value, computed anew, holds from its last close on. */
+  #logRestated(log: SeriesLog): void {
+    const { isShown, closeMs, previousCloseMs } = this.timeline;
+    const at = ((this.#count - 1) & this.#mask) * this.#width;
+    log.dropAfter(this.#ring[at]);
+    log.add(this.#ring.slice(at, at + this.#width).with(0, (isShown ? closeMs : previousCloseMs) + 1), 0);
   }
 
   /** The last row that had closed by a time; -1 if none is kept. */

@@ -1,11 +1,8 @@
 import type { Sight } from "../../../agents/hosted-agent.ts";
-import { priceOf } from "../../../agents/strategy/plain-numbers.ts";
-import { exitsOf, pricesOf } from "../../../desk/contingent/position-exits.ts";
-import { nearestOf } from "../../../desk/model/exit-prices.ts";
 import type { Desk } from "../../../trading/desk.ts";
+import { ExitWatch } from "../../events/desk-exits.ts";
 import { watchFills } from "../../events/desk-fills.ts";
 import { BARS_AFTER, BARS_BEFORE, candleOf } from "./trade-chart.ts";
-import type { ExitLevels } from "../../performance/track-record.ts";
 import type { Candle, ChartRow, Owner } from "./trade-views.ts";
 
 /** One agent in one market. */
@@ -17,7 +14,6 @@ interface Lane {
   readonly waiting: Candle[];
   /** How many more candles belong to the last trade. */
   due: number;
-  levels: Omit<ExitLevels, "timeMs">;
 }
 
 /** Hands out the candles around the trades of a desk's agents, and each change of their stops and targets. */
@@ -25,6 +21,7 @@ export class ChartRecorder {
   readonly #desk: Desk;
   readonly #add: (row: ChartRow) => void;
   readonly #handsOutAll: boolean;
+  readonly #exits: ExitWatch;
   readonly #lanes = new Map<number, Lane>();
 
   /** With `handsOutAll`, also the candles that are near no trade. */
@@ -32,6 +29,7 @@ export class ChartRecorder {
     this.#handsOutAll = handsOutAll;
     this.#desk = desk;
     this.#add = add;
+    this.#exits = new ExitWatch(desk, add);
     for (const [agent, member] of desk.agents.members.entries()) {
       if (member === undefined) continue;
       const otherWatcher = member.onSight;
@@ -41,10 +39,10 @@ export class ChartRecorder {
       };
     }
     desk.observers.add({ onValued: () => this.#lanes.forEach((lane) => this.#look(lane)) });
-    watchFills(desk, ({ market, venueTimeNs }, agent) => {
+    watchFills(desk, ({ market }, agent) => {
       const lane = this.#laneOf(agent, market);
       lane.due = BARS_AFTER;
-      this.#look(lane, venueTimeNs);
+      this.#look(lane);
     });
   }
 
@@ -57,23 +55,15 @@ export class ChartRecorder {
       else if (lane.waiting.push(candle) > BARS_BEFORE) lane.waiting.shift();
       if (sight.isPast) continue;
       this.#look(lane);
+      this.#exits.look(lane);
       lane.due--;
     }
   }
 
-  #look(lane: Lane, timeNs = this.#desk.acting.nowNs): void {
-    const { path, agents, options } = this.#desk;
-    const { agent, market, owner, levels, waiting } = lane;
-    const lots = path.portfolio.subAccounts[agent].positions[market].lots;
-    if (lots !== 0) lane.due = BARS_AFTER;
+  #look(lane: Lane): void {
+    const { agent, market, owner, waiting } = lane;
+    if (this.#desk.path.portfolio.subAccounts[agent].positions[market].lots !== 0) lane.due = BARS_AFTER;
     if (lane.due > 0 && waiting.length > 0) for (const candle of waiting.splice(0)) this.#add({ ...owner, ...candle });
-    if ((levels.stop ?? levels.target) === undefined && agents.contingent.exitsOf(agent, market).size === 0) return;
-    const exits = exitsOf(agents.contingent, { agent, market, lots }).map(pricesOf);
-    const { stopTicks, profitTicks } = nearestOf(exits, lots);
-    const [stop, target] = [stopTicks, profitTicks].map((ticks) => ticks && priceOf(options.markets[market], ticks));
-    if (stop === levels.stop && target === levels.target) return;
-    lane.levels = { stop, target };
-    this.#add({ ...owner, timeMs: timeNs / 1e6, stop, target });
   }
 
   #laneOf(agent: number, market: number): Lane {
@@ -82,7 +72,7 @@ export class ChartRecorder {
     let lane = this.#lanes.get(key);
     if (lane === undefined) {
       const owner = { agent: roster.agents[agent], instrument: markets[market].symbol, venue: markets[market].venue };
-      this.#lanes.set(key, (lane = { agent, market, owner, waiting: [], due: 0, levels: {} }));
+      this.#lanes.set(key, (lane = { agent, market, owner, waiting: [], due: 0 }));
     }
     return lane;
   }

@@ -1,5 +1,6 @@
 import type { Bar } from "../../../agents/bar.ts";
-import type { ExitLevels, RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import { exitPathFinder, type OwnedLevels } from "../../performance/exit-paths.ts";
+import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
 import type { Candle, ChartRow, Owner, TradeChart } from "./trade-views.ts";
 
 export const BARS_BEFORE = 200;
@@ -36,7 +37,7 @@ export async function tradeChart(
   const isOwn = ({ agent, instrument, venue }: Owner): boolean =>
     agent === trade.agent && instrument === trade.instrument && venue === trade.venue;
   const candles: Candle[] = [];
-  let exits: ExitLevels[] = [];
+  const changes: OwnedLevels[] = [];
   for await (const row of rows) {
     if (!isOwn(row)) continue;
     if ("close" in row) {
@@ -44,16 +45,13 @@ export async function tradeChart(
       if (row.timeMs > (candles.at(-1)?.timeMs ?? -Infinity) + row.lengthMs / 2) candles.push(row);
       if (row.timeMs < entryMs && candles.length > BARS_BEFORE) candles.shift();
       if ((candles.at(-BARS_AFTER)?.timeMs ?? exitMs) > exitMs) break;
-    } else if (row.timeMs <= entryMs) exits = [row];
-    else if (row.timeMs < exitMs || trade.exitReason === undefined) exits.push(row);
-    // A backtest dates a fill by its bar's opening, and what else is set then is for the next trade.
-    else if (row.timeMs === exitMs && /^(?:stop|takeProfit)$/.test(trade.exitReason)) exits.push(row);
+    } else changes.push(row);
   }
   const kept = BARS_BEFORE + 2 * BARS_WITHIN + BARS_AFTER;
   const isCut = candles.splice(BARS_BEFORE + BARS_WITHIN, candles.length - kept).length > 0;
   return {
     candles,
-    exits,
+    exits: exitPathFinder(changes)(trade) ?? [],
     fills: fills.filter((fill) => isOwn(fill) && fill.timeMs >= entryMs && fill.timeMs <= exitMs),
     isCut,
   };

@@ -1,10 +1,11 @@
 import type { Fill } from "../../../agents/port.ts";
 import { priceOf, qtyOf } from "../../../agents/strategy/plain-numbers.ts";
 import { SIDE_NAMES } from "../../../model/side.ts";
-import { exitReasonOf, plainFeeOf } from "../../../trading/agents/fill-details.ts";
 import type { World } from "../../../world/world.ts";
-import { valueFunding, watchFills } from "../../events/desk-fills.ts";
+import { valueFill, valueFunding, watchFills } from "../../events/desk-fills.ts";
 import { pairsJoined } from "../../performance/hedged-trades.ts";
+import { asQuoted } from "../../performance/sources/session-fills.ts";
+import { withMembers } from "../../performance/whole-trades.ts";
 import { RoundTrips } from "../../performance/round-trips.ts";
 import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
 import { venueMarkets } from "../world-view.ts";
@@ -18,7 +19,7 @@ import { fundedTrades, type FundingPaid } from "../../performance/trade-funding.
 /** A list that reaches this length loses its older half. */
 const KEPT_MAX = 100_000;
 
-/** The trades of a simulation's desks, and of users' agents without one. Money is in each market's quote asset. */
+/** The trades of a simulation's desks, and of users' agents without one. A desk's money is in its reporting asset, and others' in the market's quote asset. */
 export class WorldTrades implements TradeSource {
   readonly #world: World;
   readonly #closed: RoundTrip[] = [];
@@ -27,6 +28,8 @@ export class WorldTrades implements TradeSource {
   readonly #rows: ChartRow[] = [];
   readonly #trips = new RoundTrips((trip) => this.#keep(this.#closed, trip));
   readonly #questions = new TradedQuestions();
+  /** By agent. */
+  readonly #members = new Map<string, string>();
   #isCut = false;
 
   constructor(world: World) {
@@ -34,27 +37,17 @@ export class WorldTrades implements TradeSource {
     for (const desk of world.desks) {
       desk.decisions.listeners.add(this.#questions.onStep);
       void new ChartRecorder(desk, (row) => this.#keep(this.#rows, row));
-      const { markets, roster, listing } = desk.options;
-      desk.observers.add({
-        onFunding: (share) => {
-          const { decimals } = listing.assets.assets[listing.markets[share.market].listed.quoteAsset];
-          const amount = -Number(share.receivedUnits) / 10 ** decimals;
-          this.#keep(this.#payments, { ...valueFunding(desk, share), amount });
-        },
-      });
+      const { markets, roster } = desk.options;
+      for (const [agent, name] of roster.agents.entries())
+        if (desk.agents.onBars.swarm !== undefined)
+          this.#members.set(name, roster.strategies[roster.strategyOf[agent]]);
+      desk.observers.add({ onFunding: (share) => this.#keep(this.#payments, valueFunding(desk, share)) });
       watchFills(desk, (fill, agent) => {
-        const plan = desk.path.execution.orders.of(fill.clientOrderId)?.plan;
-        const { priceTicks, qtyLots, venueTimeNs } = fill;
-        this.#add(
-          { market: markets[fill.market], side: SIDE_NAMES[fill.side], priceTicks, qtyLots },
-          {
-            agent: roster.agents[agent],
-            timeMs: venueTimeNs / 1e6,
-            fee: plainFeeOf(fill, listing),
-            tag: plan?.label?.tag,
-            exit: plan && exitReasonOf(fill, plan),
-          },
-        );
+        const market = markets[fill.market];
+        const where = { agent: roster.agents[agent], instrument: market.symbol, venue: market.venue };
+        const quotedPrice = priceOf(market, fill.priceTicks);
+        const timeMs = fill.venueTimeNs / 1e6;
+        this.#add(asQuoted({ ...valueFill(desk, fill), ...where, side: SIDE_NAMES[fill.side], timeMs, quotedPrice }));
       });
     }
   }
@@ -62,7 +55,10 @@ export class WorldTrades implements TradeSource {
   /** For an agent without a desk. */
   addFill(agent: string, fill: Fill): void {
     const { decimals } = this.#world.assets.assets[this.#world.listing(fill.market).listed.quoteAsset];
-    this.#add(fill, { agent, timeMs: this.#world.kernel.nowNs / 1e6, fee: fill.feeUnits / 10 ** decimals });
+    const { market, side, priceTicks, qtyLots, feeUnits } = fill;
+    const amounts = { price: priceOf(market, priceTicks), qty: qtyOf(market, qtyLots), fee: feeUnits / 10 ** decimals };
+    const where = { agent, instrument: market.symbol, venue: market.venue, pointValue: market.instrument.multiplier };
+    this.#add({ ...where, ...amounts, side, timeMs: this.#world.kernel.nowNs / 1e6 });
   }
 
   trades(): Trades {
@@ -76,19 +72,14 @@ export class WorldTrades implements TradeSource {
       ? ["The earliest trades are left out, or lack fills and candles. The run’s CSV files have all."]
       : [];
     const whole = pairsJoined(fundedTrades([...this.#closed, ...open], this.#payments));
-    return { ...tradesInMemory(whole), originMs: null, problems };
+    return { ...tradesInMemory(withMembers(whole, this.#members)), originMs: null, problems };
   }
 
   async chart(trade: RoundTrip): Promise<TradeChart> {
     return this.#questions.addedTo(await tradeChart(trade, this.#rows, this.#fills), trade);
   }
 
-  #add(
-    { market, side, priceTicks, qtyLots }: Pick<Fill, "market" | "side" | "priceTicks" | "qtyLots">,
-    { agent, timeMs, fee, tag, exit }: Pick<TrackFill, "agent" | "timeMs" | "fee" | "tag" | "exit">,
-  ): void {
-    const [price, qty] = [priceOf(market, priceTicks), qtyOf(market, qtyLots)];
-    const fill = { agent, timeMs, fee, tag, exit, instrument: market.symbol, venue: market.venue, side, price, qty };
+  #add(fill: TrackFill): void {
     this.#keep(this.#fills, fill);
     this.#trips.add(fill);
   }

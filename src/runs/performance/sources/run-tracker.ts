@@ -22,6 +22,8 @@ import { tradedTitle } from "./traded-title.ts";
 import { liveBooksOf } from "../../../world/scenario/exchange-venues.ts";
 import type { PlotPoint } from "../../../agents/strategy/strategy-port.ts";
 import { originMsOf } from "../../../world/scenario/origin-of.ts";
+import { ExitWatch } from "../../events/desk-exits.ts";
+import { type OwnedLevels, withExitPaths } from "../exit-paths.ts";
 import { MemberCurves } from "./member-curves.ts";
 import { joinedReadings, type MakerTrack } from "../maker/maker-result.ts";
 import { AccountsMeter } from "./accounts-meter.ts";
@@ -67,6 +69,7 @@ export class RunTracker {
   readonly #charges = new SpillingList<TrackCharge>(ROWS_IN_MEMORY);
   readonly #funding = new SpillingList<FundingPaid>(ROWS_IN_MEMORY);
   readonly #plots = new SpillingList<PlotPoint>(ROWS_IN_MEMORY);
+  readonly #exits = new SpillingList<OwnedLevels>(ROWS_IN_MEMORY);
   /** Marks wait here until the opening inventory has a price. */
   readonly #waiting: [number, number, number][] = [];
   readonly #members = new MemberCurves();
@@ -105,6 +108,10 @@ export class RunTracker {
       desk.observers.add({
         onFunding: (share) => this.#funding.add({ ...valueFunding(desk, share), timeMs: this.#timeMs(share.atNs) }),
       });
+    for (const desk of this.#desks)
+      void new ExitWatch(desk, (levels) =>
+        this.#exits.add({ ...levels, timeMs: this.#timeMs(levels.timeMs * NS_PER_MILLISECOND) }),
+      );
     stream.subscribe((event) => this.#apply(event), {
       sources: this.#accounts.size === 0 ? ["sample", "portfolio"] : ["sample", "portfolio", "venue"],
       filter: ({ kind }) => kind === "trade" || kind === "marketSampled" || kind === "agentFilled" || kind === "charge",
@@ -139,7 +146,7 @@ export class RunTracker {
       },
       this.#exitPrices(),
     );
-    const funded = withTradeFunding(record, this.#funding.list());
+    const funded = withTradeFunding(withExitPaths(record, this.#exits.list()), this.#funding.list());
     return this.#parties.length === 1 && desks.length === 1 ? this.#members.addedTo(funded, desks[0]) : funded;
   }
 

@@ -3,6 +3,18 @@ import type { TrackFill } from "../track-record.ts";
 /** A fill at a venue or, with a `cause`, one side of a transfer within the desk. */
 export interface SessionFill extends TrackFill {
   readonly cause?: string | undefined;
+  /** In the market's quote asset, where `price` is in the reporting asset. */
+  readonly quotedPrice: number;
+}
+
+/** The same fill at the price that its market shows. The exchange rate is then part of its `pointValue`, so its worth stays. */
+export function asQuoted<Fill extends SessionFill>(fill: Fill): Fill {
+  const { price, quotedPrice, pointValue = 1 } = fill;
+  return {
+    ...fill,
+    price: quotedPrice,
+    pointValue: price === quotedPrice ? pointValue : (pointValue * price) / quotedPrice,
+  };
 }
 
 const HOUSE = "house";

@@ -16,6 +16,7 @@ import { Readable } from "node:stream";
 import { MemberCurves } from "./member-curves.ts";
 import { quotedExit } from "../../events/desk-fills.ts";
 import { savedMaker } from "./saved-maker.ts";
+import { type OwnedLevels, withExitPaths } from "../exit-paths.ts";
 import { type FundingPaid, withTradeFunding } from "../trade-funding.ts";
 
 export interface SessionFacts {
@@ -36,12 +37,8 @@ export interface SessionFacts {
  */
 export async function sessionRecord(folder: string, facts: SessionFacts): Promise<TrackRecord | undefined> {
   const { summary, mode, originMs } = facts;
-  const transfers = join(folder, RESULT_FILES.transfers);
   const unpriced = new Map<string, number>();
-  const fills = attributeFills(
-    await readFills(join(folder, RESULT_FILES.fills), originMs, unpriced),
-    existsSync(transfers) ? await readFills(transfers, originMs) : [],
-  );
+  const fills = await sessionFills(folder, originMs, unpriced);
   const instrument = fills.at(0)?.instrument ?? facts.instrument;
   let recorder: TrackRecorder | undefined;
   let startingCash = 0;
@@ -133,30 +130,46 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     },
     exitPriceOf,
   );
-  return members.addedTo(withTradeFunding(record, await readFunding(folder, originMs)), summary);
+  const withPaths = withExitPaths(record, await readExits(folder, originMs));
+  return members.addedTo(withTradeFunding(withPaths, await readFunding(folder, originMs)), summary);
 }
 
 /**
- * Each payment once. Earlier releases wrote none.
- * @param amountOf by default in the reporting asset
+ * A desk's fills and transfers, each with the agent whose trade it belongs to. Prices and fees are in the reporting asset.
+ * @param unpriced gets the sums of the fees that have no price, by asset
  */
-export async function readFunding(
+export async function sessionFills(
   folder: string,
   originMs: number,
-  amountOf = (row: FundingRow): number => row.valued,
-): Promise<FundingPaid[]> {
+  unpriced?: Map<string, number>,
+): Promise<SessionFill[]> {
+  const read = (file: string, sums?: Map<string, number>): Promise<SessionFill[]> | [] =>
+    existsSync(join(folder, file)) ? readFills(join(folder, file), originMs, sums) : [];
+  return attributeFills(await read(RESULT_FILES.fills, unpriced), await read(RESULT_FILES.transfers));
+}
+
+/** The changes of stops and take-profits, which lie among the candles. That file may have been deleted. */
+async function readExits(folder: string, originMs: number): Promise<OwnedLevels[]> {
+  const path = join(folder, RESULT_FILES.charts);
+  const changes: OwnedLevels[] = [];
+  for await (const row of existsSync(path) ? rowsOf<OwnedLevels>(path) : [])
+    if (!("close" in row)) changes.push({ ...row, timeMs: originMs + row.timeMs });
+  return changes;
+}
+
+/** Each payment once, in the reporting asset. Earlier releases wrote none. */
+export async function readFunding(folder: string, originMs: number): Promise<FundingPaid[]> {
   const path = join(folder, RESULT_FILES.funding);
   const payments = new Map<string, FundingPaid>();
   for await (const row of existsSync(path) ? rowsOf<FundingRow>(path) : []) {
     const { timeNs, agent, strategy, venue, symbol, party } = row;
     const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
-    const payment = { agent, book: strategy ?? agent, instrument: symbol, venue, timeMs, amount: amountOf(row) };
+    const payment = { agent, book: strategy ?? agent, instrument: symbol, venue, timeMs, amount: row.valued };
     payments.set(`${agent} ${venue} ${symbol} ${timeNs} ${party}`, payment);
   }
   return [...payments.values()];
 }
 
-/** @param unpriced gets the sums of the fees that have no price, by asset */
 async function readFills(path: string, originMs: number, unpriced?: Map<string, number>): Promise<SessionFill[]> {
   const fills: SessionFill[] = [];
   for await (const row of rowsOf<FillRow>(path)) {
@@ -164,7 +177,17 @@ async function readFills(path: string, originMs: number, unpriced?: Map<string, 
     for (const { asset, amount } of unpricedFees) unpriced?.set(asset, (unpriced.get(asset) ?? 0) + Number(amount));
     const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
     const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
-    fills.push({ timeMs, agent, venue, instrument: symbol, side, ...amounts, cause, liquidity });
+    fills.push({
+      timeMs,
+      agent,
+      venue,
+      instrument: symbol,
+      side,
+      ...amounts,
+      quotedPrice: Number(price),
+      cause,
+      liquidity,
+    });
   }
   return fills;
 }
