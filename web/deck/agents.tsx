@@ -28,7 +28,7 @@ export function AgentsPanel(): ReactNode {
           columns={[
             [
               "Agent",
-              22,
+              21,
               ({ name, count, isAi, strategy }) => (
                 <>
                   <b title={agentText(name)}>
@@ -42,10 +42,10 @@ export function AgentsPanel(): ReactNode {
               "text",
             ],
             ["Trend", 13, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
-            ["P&L", 19, ({ profit }) => <Profit value={profit} />],
+            ["P&L", 18, ({ profit }) => <Profit value={profit} />],
             [
               "Position",
-              16,
+              19,
               ({ positionLots }) => {
                 const held = [...positionLots.keys()].filter((each) => positionLots[each] !== 0);
                 const shown = held.includes(market) ? market : held.at(0);
@@ -62,7 +62,7 @@ export function AgentsPanel(): ReactNode {
                 );
               },
             ],
-            ["Fills", 10, ({ fills }) => numberText(fills)],
+            ["Fills", 9, ({ fills }) => numberText(fills)],
             ["Denied", 12, ({ denied }) => numberText(denied)],
             [
               "State",

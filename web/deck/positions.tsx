@@ -7,11 +7,14 @@ import type { Money } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 import { Holdings } from "./holdings.tsx";
 import { Profit } from "../parts/figures.tsx";
-import { type DeskProfit, roundedProfit } from "../../src/runs/summary/desk-profit.ts";
+import { roundedProfit } from "../../src/runs/summary/desk-profit.ts";
+import { paced } from "../session/paced.tsx";
 
 const [HEADINGS_PX, ROW_PX, ROWS_SHOWN] = [25, 42, 3.5];
 const GAIN: Pen = { font: "figures", colour: "buy", arrow: 1 };
 const LOSS: Pen = { font: "figures", colour: "sell", arrow: -1 };
+/** It keeps pace with the top bar, which shows the same total. */
+const PacedProfit = paced(ProfitParts, 250);
 
 export function PositionsPanel(): ReactNode {
   const { desk } = useFlight();
@@ -21,7 +24,7 @@ export function PositionsPanel(): ReactNode {
         <div style={{ height: HEADINGS_PX + ROW_PX * Math.min(ROWS_SHOWN, desk.positions.length) }}>
           <Positions />
         </div>
-        {desk.profit && <ProfitParts profit={desk.profit} />}
+        <PacedProfit />
         <Holdings />
       </Panel>
     )
@@ -29,7 +32,9 @@ export function PositionsPanel(): ReactNode {
 }
 
 /** The same figures as in `status`. */
-function ProfitParts({ profit }: { profit: DeskProfit<Money> }): ReactNode {
+function ProfitParts(): ReactNode {
+  const profit = useFlight().desk?.profit;
+  if (profit === undefined) return null;
   const { total, realized, unrealized, fees, funding } = roundedProfit(profit, moneyDecimals());
   return (
     <dl className="profit-parts">

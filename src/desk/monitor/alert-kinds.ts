@@ -165,7 +165,7 @@ const table = {
   redundancyLost: ["critical", "The standby host or its Redis server has failed, so no other host could take over."],
   killEngaged: [
     "critical",
-    "The kill switch is on until it is released: reduceOnly opens no positions, halt cancels orders and keeps positions, and flatten closes them too.",
+    "The kill switch is on until it is released: reduce only opens no positions, halt cancels orders and keeps positions, and flatten closes them too.",
   ],
   haltedByWatcher: [
     "critical",

@@ -82,7 +82,7 @@ function factsOf(desk: DeskSummary, setting: Setting): readonly (readonly string
     ]),
     ["accounts compared", `${countText(desk.reconciliations)}, halted by it ${desk.halts}`],
     ["mismatches", countsText(desk.mismatches)],
-    ["alarms", countsText(desk.alarms)],
+    ...(Object.keys(desk.alarms).length === 0 ? [] : [["order alarms", countsText(desk.alarms)]]),
     ...feedRows(desk),
     ...desk.limitChanges
       .filter(({ by }) => by !== ALLOCATED)
