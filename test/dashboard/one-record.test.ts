@@ -77,10 +77,10 @@ test("a hedged pair that is closed in two steps, with a crash between them, is o
 });
 
 test.each([
-  ["rests at the exchange", "supervise: {}"],
-  ["waits at the desk", "stopsAtDesk: true"],
-])("a trailing stop that %s has its path to where it fired, in the file and on the page", async (_, fields) => {
-  const rig = new UnattendedDesk({ kind: "contract", fields });
+  ["rests at the exchange", {}],
+  ["waits at the desk", { stops: "none" } as const],
+])("a trailing stop that %s has its path to where it fired, in the file and on the page", async (_, rules) => {
+  const rig = new UnattendedDesk({ kind: "contract", ...rules });
   const { inFile, page } = recorded(rig);
   rig
     .start()
@@ -92,13 +92,10 @@ test.each([
   rig.move(295_000).run(3);
 
   const [{ exits = [], exitReason }] = await inFile();
-  const stops = exits.map(({ stop }) => stop);
-  expect([exitReason, resting === undefined]).toEqual(["stop", fields.includes("AtDesk")]);
-  expect([stops[0], stops.includes(3_010), stops.at(-1)]).toEqual([
-    expect.closeTo(2_980, 0),
-    true,
-    (resting ?? 303_000) / 100,
-  ]);
   const [{ key }] = tradeList(await page.trades(null)).trades;
-  expect((await shownTrade(page, null, { key })).exits.map(({ stop }) => stop)).toEqual(stops);
+  expect([exitReason, resting === undefined]).toEqual(["stop", "stops" in rules]);
+  for (const path of [exits, (await shownTrade(page, null, { key })).exits]) {
+    const stops = path.map(({ stop }) => stop);
+    expect([stops[0], stops[1], stops.at(-1)]).toEqual([2_980.1, 3_010, (resting ?? 303_000) / 100]);
+  }
 });

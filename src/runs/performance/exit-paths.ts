@@ -4,7 +4,7 @@ import type { ExitLevels, RoundTrip, TrackRecord } from "./track-record.ts";
 
 export type OwnedLevels = Pick<RoundTrip, "agent" | "instrument" | "venue"> & ExitLevels;
 
-/** @param changes of all agents, each one's in the order in which they came */
+/** @param changes of all agents */
 export function withExitPaths(record: TrackRecord, changes: readonly OwnedLevels[]): TrackRecord {
   if (changes.length === 0) return record;
   const pathOf = exitPathFinder(changes);
@@ -14,13 +14,13 @@ export function withExitPaths(record: TrackRecord, changes: readonly OwnedLevels
 
 /** @returns what gives `RoundTrip.exits`. A trade that names no venue takes the changes at any. */
 export function exitPathFinder(changes: readonly OwnedLevels[]): (trade: RoundTrip) => ExitLevels[] | undefined {
-  const grouped = Map.groupBy(changes, ({ agent, instrument }) => `${agent} ${instrument}`);
+  // What a fill changes is dated by its venue, and so may be older than the change before it.
+  const inOrder = changes.toSorted((a, b) => a.timeMs - b.timeMs);
   const byOwner = new Map(
-    Array.from(grouped, ([owner, own]) => {
-      // A fill is dated by its venue, and so may seem older than the change before it.
-      let latestMs = -Infinity;
-      return [owner, { own, timesMs: own.map(({ timeMs }) => (latestMs = Math.max(latestMs, timeMs))) }];
-    }),
+    Array.from(Map.groupBy(inOrder, ({ agent, instrument }) => `${agent} ${instrument}`), ([owner, own]) => [
+      owner,
+      { own, timesMs: own.map(({ timeMs }) => timeMs) },
+    ]),
   );
   return ({ agent, instrument, venue, entryMs, exitMs, exitReason }) => {
     const { own = [], timesMs = [] } = byOwner.get(`${agent} ${instrument}`) ?? {};
@@ -29,7 +29,7 @@ export function exitPathFinder(changes: readonly OwnedLevels[]): (trade: RoundTr
       const { timeMs, stop, target } = own[at];
       if (venue !== undefined && own[at].venue !== venue) continue;
       if (timeMs > exitMs && exitReason !== undefined) break;
-      if (path.length > 0 || hasLevel(own[at])) path.push({ timeMs: timesMs[at], stop, target });
+      if (path.length > 0 || hasLevel(own[at])) path.push({ timeMs, stop, target });
     }
     // The exit itself has ended both.
     const end = exitReason === undefined ? path.length : path.findLastIndex(hasLevel) + 1;
