@@ -102,6 +102,9 @@ test("watching, pausing and refused commands leave the hash alone, and the figur
     [{ key: "a", kind: "fork", event: 1e9, set: "a=1" }, "event: expected at most"],
   ] as const;
   for (const [command, reason] of refusals) expect((await client.post(command)).error).toContain(reason);
+  expect((await client.post({ key: "a", kind: "fault", fault: "cut east" })).error).toMatch(
+    /^expected pairs of places/,
+  );
   expect(await client.get("/api/moment?event=soon")).toEqual({
     error: 'event: expected a number of 0 or more, found "soon"',
   });

@@ -5,7 +5,7 @@ import type { VirtualDriver } from "../kernel/virtual-driver.ts";
 import { DashboardFeed } from "../runs/dashboard/feed.ts";
 import type { RunResult, Update } from "../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../runs/dashboard/state.ts";
-import { FaultCommands } from "../world/fault-commands.ts";
+import { type FaultCommand, FaultCommands } from "../world/fault-commands.ts";
 import type { OperatorJournal } from "../runs/journal-recorder.ts";
 import type { World } from "../world/world.ts";
 import { planDeskCommand } from "./desk-commands.ts";
@@ -113,7 +113,7 @@ export class SimulationSource implements DashboardSource {
       case "pace":
         return steer({ pace: command.pace ?? Infinity });
       case "fault": {
-        const { atNs, begin } = (this.#faults ??= new FaultCommands(scenario)).read(command.fault);
+        const { atNs, begin } = readFault((this.#faults ??= new FaultCommands(scenario)), command.fault);
         if (atNs !== undefined) throw new UserError("fault: expected no time, since it begins at once");
         return { perform: () => steered.enter((driver) => driver.direct(driver.entryNs, begin(driver.entryNs))) };
       }
@@ -129,5 +129,16 @@ export class SimulationSource implements DashboardSource {
 
   #noteSteering({ phase }: SteeredDriver): void {
     this.#journal.steer(this.#world.kernel.nowNs, { steer: { isPaused: phase === "paused", pace: this.status.pace } });
+  }
+}
+
+/** The page says itself that the fault has failed. A path such as `who[0]` names nothing that was typed, and is left out. */
+function readFault(faults: FaultCommands, text: string): FaultCommand {
+  try {
+    return faults.read(text);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.problems.length === 0) throw error;
+    const reasons = error.problems.map(({ path, message }) => (/^\w+$/.test(path) ? `${path}: ${message}` : message));
+    throw new UserError(reasons.join("; "));
   }
 }

@@ -124,7 +124,10 @@ test("an AI decision shows its inputs, tool calls, verdict, fills and outcome, a
   await shows(panel(page, "What it answered"), /place_market_order/);
   await shows(panel(page, "What the risk stage said"), /Allowed|Cut/);
   await shows(panel(page, "Order and fills"), /(Buy|Sell)\s+\d/);
-  await shows(panel(page, "What came of it"), /[+−]\d+\.\d\d.*its entries made.*expected ACME/s);
+  await shows(
+    panel(page, "What came of it"),
+    /[+−]\d+\.\d\d.*its entries made [+-]?\d+\.\d\d.* until the horizon.*expected ACME/s,
+  );
   await shows(panel(page, "Cost of the model"), /stand-in/);
   expect(await violations(page)).toEqual([]);
   const title = await page.locator(".decision-head h2").innerText();
@@ -258,16 +261,20 @@ test("a run without a desk has a deck, and markup in a message stays text", asyn
   expect(await violations(page)).toEqual([]);
 });
 
-test("a link that is cut from the network view shows as cut, beside the ledger's replicas", async () => {
+test("a link that is cut from the network view shows as cut, and a crashed replica as crashed", async () => {
   const served = await harness.fly("scenarios/ledger/raft.yaml", 1);
   const page = await harness.open(`${served.url}&view=network`);
   await shows(panel(page, "Ledger"), /Leads\s+Block [1-9].*Balances match/s);
   expect(await page.locator(".map .down").count()).toBe(0);
-  await page.getByLabel("Network fault").fill("cut london frankfurt");
+  await page.getByLabel("Network fault").fill("cut London and Frankfurt");
   await page.keyboard.press("Enter");
   await shows(panel(page, "Links"), /London to Frankfurt[^\n]*Cut/);
   await shows(page.getByRole("banner"), /1 alert\s+Link cut: Frankfurt–London/);
   expect(await page.locator(".map .down").count()).toBe(1);
+  await page.getByLabel("Network fault").fill("crash ledger-3 ledger-1");
+  await page.keyboard.press("Enter");
+  await shows(panel(page, "Ledger"), /Leader\s+Nobody.*2 of 4, 3 needed.*ledger-1\s+Crashed.*ledger-3\s+Crashed/s);
+  await shows(page.getByRole("banner"), /3 alerts\s+Crashed: ledger-3, ledger-1/);
   expect(await violations(page)).toEqual([]);
   await page.close();
   await served.stop();

@@ -1,4 +1,4 @@
-import { clockText, durationText, labelText, marketText, moneyText, priceText, quantityText } from "../format.ts";
+import { clockText, durationText, labelText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { SeriesChart } from "../parts/series-chart.tsx";
 import { Table } from "../parts/table.tsx";
@@ -164,8 +164,8 @@ export function OutcomePanel({ entry }: { entry: DecisionEntry }): ReactNode {
                   <Profit value={record.outcome.profit} />
                 </span>
                 <small>
-                  After fees, {outcomeText(moneyText(record.outcome.profit))},{" "}
-                  {durationText(record.outcome.atNs - record.atNs)} later
+                  After fees, {outcomeText(record.outcome.profit)}, {durationText(record.outcome.atNs - record.atNs)}{" "}
+                  later
                 </small>
                 {record.outcome.expectations.map((expectation, index) => (
                   <p key={index}>It expected {expectationText(expectation)}.</p>
