@@ -17,7 +17,8 @@ test("a backtest's page joins question, answer, order and trade, and shows marku
   const { flags } = await servedModel(eventfulAnswer);
   const data = ["--data", written("ACME.csv", firstDays(5)), "--extra-data", written("news.csv", NEWS)];
   const { url } = await harness.serve(["backtest", written("mine.mjs", OBEDIENT), ...data, ...flags, "--no-check"]);
-  const page = await harness.open(`${url}&view=deck`);
+  const page = await harness.open(`${url}&view=decisions`);
+  await button(page, "Replay to the end").click();
   await button(page, /^Buy 1(\.0+)? ACME/).click();
   await shows(panel(page, "Question"), /To risk\s+How much\?.*news, 6 h old\s+Hack =cmd\(\)<img src=x>/s);
   await shows(panel(page, "Answer"), /why\s+=cmd\(\)<img src=x>.*Order: buy 1 ACME/s);

@@ -37,12 +37,15 @@ test("a backtest on bars has a deck whose fills and equity are those of its file
   expect(history.fills.map(({ timeNs, side }) => [(run.startNs + timeNs) / 1e6, side])).toEqual(
     rows("fills.csv").map((row) => [Date.parse(row[0]), row[3]]),
   );
-  expect(Number(now.desks[0].equity)).toBe(Number(rows("equity.csv").at(-1)?.[1]));
+  const replayed = await new DashboardClient(url).get(`/api/moment?timeNs=${now.timeNs}`);
+  const equity = Number(rows("equity.csv").at(-1)?.[1]);
+  expect([history.points.at(-1)?.equity[0], Number(replayed.now.desks[0].equity)]).toEqual([equity, equity]);
   const page = await harness.open(`${url}&view=deck`);
   await shows(page.getByRole("banner"), /BACKTEST.*ema-cross.*\d{4}-\d\d-\d\d/s);
   expect(await violations(page)).toEqual([]);
   await shows(panel(page, "Agents"), /Ended/);
   await press(page, "3");
+  await button(page, "Replay to the end").click();
   await shows(page.getByRole("main"), /Last close.*Allowed.*before fees/s);
   await button(page, "Show on chart").click();
   await settled(page);

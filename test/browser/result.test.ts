@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { afterAll, afterEach, expect, test } from "vitest";
@@ -55,30 +55,51 @@ test("a swarm's backtest opens on its stored summary and its members, and its ti
   expect(history.points.at(-1)?.equity).toEqual([expect.closeTo(Number(summary.curve.equity.at(-1)), 1)]);
 });
 
-test("a backtest without a stored summary gets one that sends the reader to its report, and old addresses hold", async () => {
+test("a backtest of an earlier release shows its trades, and says what it lacks and what to do", async () => {
   const folder = harness.record("examples/ema-cross.ts", ["backtest", ...DATA]);
-  const { summary } = rewrite(folder, (stored) => ({ ...stored, summary: undefined }));
+  rewrite(folder, (stored) => ({ ...stored, summary: undefined }));
+  rmSync(join(folder, "charts.bin"));
   const { url } = await harness.serve(["dashboard", folder]);
-  const replayed = await new DashboardClient(url).get<RunResult>("/api/summary");
-  expect(replayed.summary.figures).toEqual(summary.figures);
   const page = await harness.open(url);
-  await shows(panel(page, "Doubts"), /Not checked: .* in its report/);
-  await panel(await harness.open(`${url}&time=0`), "Price").waitFor();
-  await panel(await harness.open(`${url}&view=results`), "Report").waitFor();
+  await shows(
+    page.getByRole("main"),
+    /no candles.*no verdict.*run the backtest again: tradeswarm backtest.*\d+ trades/s,
+  );
+  await panel(page, "Equity").locator("canvas").waitFor();
+  expect(await page.getByRole("navigation").innerText()).toMatch(/^Trades\s+Report\s+Help/);
 });
 
-test("a backtest that cannot be run again shows its stored result, trades and equity", async () => {
-  const folder = harness.record("examples/swarm/faber.ts", [
-    "backtest",
-    "--data=examples/synthetic-1d.csv",
-    "--no-check",
-  ]);
+test("without its code a backtest has its result, trades and charts, and only a replay is refused", async () => {
+  const folder = harness.record("examples/swarm/faber.ts", ["backtest", ...DATA]);
   const { url } = await harness.serve(["dashboard", folder, "--agents", harness.folder]);
   const page = await harness.open(url);
-  await shows(page.getByRole("alert"), /cannot be replayed/);
   await shows(panel(page, "Result"), /Net return/);
   await button(page, "Trades").click();
-  await shows(panel(page, "Trades"), /\d+ trades/);
-  await panel(page, "P&L as stored").locator("canvas").waitFor();
-  expect(await page.getByRole("navigation").innerText()).not.toContain("Overview");
+  await shows(panel(page, "Trade"), /Long.*bars of the strategy.*sma/s);
+  await button(page, "Overview").click();
+  await shows(panel(page, "Price"), /close \d.*sma/s);
+  expect(await page.getByRole("alert").count()).toBe(0);
+  await button(page, "Decisions").click();
+  await button(page, "Replay to the end").click();
+  await shows(page.getByRole("alert"), /could not be loaded.*faber/s);
+  harness.forgetFailedRequests();
+});
+
+test("a member leads to its trades, and the address of another run's trade is kept and told of", async () => {
+  const folder = harness.record("examples/swarm/faber.ts", ["backtest", "examples/swarm/turtle.ts", ...DATA]);
+  const { url } = await harness.serve(["dashboard", folder]);
+  const page = await harness.open(url);
+  await button(page, "turtle").click();
+  await shows(panel(page, "Trade"), /^turtle: (Long|Short)/);
+  expect(await panel(page, "Trades").getByRole("button", { name: /faber/ }).count()).toBe(0);
+
+  const stale = "run=swarm%2F2020-01-01T00-00-00Z&view=trades&trade=faber+X+5";
+  const other = await harness.open(`${url}&${stale}`);
+  await shows(panel(other, "Trade"), /bars of the strategy/);
+  await shows(other.getByRole("alert"), /This address is for the run swarm\/2020/);
+  await expect.poll(() => other.url()).toMatch(/#run=/);
+  expect(new URL(other.url()).hash).toBe(`#${stale}`);
+  const unknown = await harness.open(`${url}&view=trades&trade=faber+X+5`);
+  await shows(panel(unknown, "Trade"), /this run has no trade faber X 5/);
+  harness.forgetFailedRequests();
 });

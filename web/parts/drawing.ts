@@ -36,7 +36,7 @@ export function lineColour(index: number): string {
   return LINE_COLOURS[index % LINE_COLOURS.length];
 }
 
-/** Lengths of stroke and gap in pixels, which tell apart the lines of one colour. The first of each is solid. */
+/** Lengths of stroke and gap in pixels, which tell apart the lines of one colour. The last colour is near the first. */
 export function lineDash(index: number): number[] {
-  return LINE_DASHES[Math.floor(index / LINE_COLOURS.length) % LINE_DASHES.length];
+  return LINE_DASHES[Math.floor((index + 1) / LINE_COLOURS.length) % LINE_DASHES.length];
 }

@@ -47,7 +47,7 @@ export function MembersPanel({ members }: { members: readonly MemberResult[] }):
     <Panel title="Members" note={hasReruns && `“${WITHOUT}” is the swarm’s return with that weight at 0`}>
       <Table
         rows={members}
-        rowPx={34}
+        rowPx={members.length > 6 ? 26 : 34}
         onRow={showTrades}
         empty={["No members", "A swarm’s members appear here."]}
         minor={["Weight", "Drawdown", "Sharpe"]}

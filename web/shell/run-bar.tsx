@@ -37,7 +37,6 @@ export function RunBar(): ReactNode {
     running: status.pace === null ? "Max" : `${status.pace}×`,
   }[status.phase];
   const hasSeed = run.mode === "SIM" || (run.mode === "BACKTEST" && run.isOnBars !== true);
-  const isSwarmOnBars = run.isOnBars === true && desk === undefined;
   const inverted = theme === "dark" ? "light" : "dark";
   return (
     <header className="run-bar" data-theme={run.mode === "LIVE" ? inverted : theme}>
@@ -59,7 +58,7 @@ export function RunBar(): ReactNode {
           now.markets.length > 0 && (
             <small className="clip">
               {hasSeed && `Seed ${run.seed} · `}
-              {countText(run.agents, isSwarmOnBars ? "member" : "agent")}
+              {countText(run.agents, run.isSwarm === true ? "member" : "agent")}
             </small>
           )
         )}
@@ -72,14 +71,16 @@ export function RunBar(): ReactNode {
       {!showsResult(flight) && (
         <>
           <div className="clock">
-            <b className="figure">{now.markets.length > 0 ? clockText(run, now.timeNs) : UNKNOWN}</b>
+            <b className="figure">
+              {now.markets.length > 0 || run.isOnBars === true ? clockText(run, now.timeNs) : UNKNOWN}
+            </b>
             <small>
               {speed}
               {status.phase === "running" && <DataAge receivedMs={receivedMs} />}
             </small>
           </div>
           {desk && <Stakes desk={desk} now={now} />}
-          {isSwarmOnBars && <SwarmProfit now={now} />}
+          {run.isOnBars === true && desk === undefined && <BacktestProfit now={now} />}
           {run.isOnBars !== true && (desk ?? now.network) && (
             <AlertCount
               alerts={activeAlerts(now, desk)}
@@ -126,10 +127,13 @@ function Stakes({ desk, now }: { desk: DeskView; now: Moment }): ReactNode {
   );
 }
 
-function SwarmProfit({ now }: { now: Moment }): ReactNode {
+/** Without a desk: at a backtest's stored end, or in the replay of a swarm, which knows its members' profits by the day. */
+function BacktestProfit({ now }: { now: Moment }): ReactNode {
+  const { run, live } = useFlight();
+  const title = now === live.now ? "Total P&L" : "Members’ P&L at the last day’s end";
   return (
     <div className="pnl">
-      <small>Members’ P&L at the last day’s end</small>
+      <small>{run.currency === undefined ? title : `${title}, ${run.currency}`}</small>
       <b className="headline">
         <Profit value={String(totalProfit(now))} />
       </b>

@@ -37,6 +37,7 @@ export function TradeDetails({ shown: chart, owner, timeText, onLeg }: Subject):
   const own = chart.candles;
   const candles = own.length > 0 ? own : marketCandles(flight, market, entryMs);
   const paid = run.isOnBars === true ? priceBeforeSplit(trade, chart) : undefined;
+  const ofOwner = (title: string): string => (owner === undefined ? title : `${owner}: ${title}`);
   const levels = (name: "stop" | "target"): string => {
     const prices = chart.exits.flatMap((each) => each[name] ?? []);
     if (prices.length === 0) return status.showsStoredTrades === true ? UNKNOWN : "None";
@@ -55,14 +56,21 @@ export function TradeDetails({ shown: chart, owner, timeText, onLeg }: Subject):
         title="Trade"
         tabs={
           legs === undefined ? (
-            <h2>{tradeTitle(trade)}</h2>
+            <h2>{ofOwner(tradeTitle(trade))}</h2>
           ) : (
-            <Tabs labels={legs.map((leg) => legTitle(leg))} selected={chart.leg} onSelect={onLeg} />
+            <Tabs labels={legs.map((leg) => ofOwner(legTitle(leg)))} selected={chart.leg} onSelect={onLeg} />
           )
         }
         note={
-          candles.length > 0 &&
-          `${barsText(candles[0].lengthMs * 1e6)} of ${own.length > 0 ? (owner ?? "the strategy") : "the market"}${chart.isCut ? ", without the trade’s middle" : ""}`
+          <>
+            {legs && (
+              <>
+                All legs <Profit value={String(profitOfAll)} />{" "}
+              </>
+            )}
+            {candles.length > 0 &&
+              `${barsText(candles[0].lengthMs * 1e6)} of the ${own.length > 0 ? "strategy" : "market"}${chart.isCut ? ", without the trade’s middle" : ""}`}
+          </>
         }
       >
         {candles.length > 0 ? (
@@ -93,7 +101,6 @@ export function TradeDetails({ shown: chart, owner, timeText, onLeg }: Subject):
       >
         <FactList
           facts={{
-            ...(owner !== undefined && { [chart.trade.member === undefined ? "Agent" : "Member"]: owner }),
             Entry: `${plainText(paid ?? trade.entryPrice)} at ${timeText(entryMs)}${paid === undefined ? "" : `, ${plainText(trade.entryPrice)} after splits`}`,
             Tag: trade.tag ?? "None",
             Stop: levels("stop"),
@@ -103,7 +110,6 @@ export function TradeDetails({ shown: chart, owner, timeText, onLeg }: Subject):
             [`P&L after costs of ${moneyText(String(trade.fees + trade.funding))}`]: (
               <Profit value={String(trade.profit)} />
             ),
-            ...(legs && { "P&L of all legs": <Profit value={String(profitOfAll)} /> }),
           }}
         />
       </Panel>
@@ -153,14 +159,17 @@ function tradeDrawing(trade: RoundTrip, { candles, exits, fills }: TradeChart): 
     [fills.find(isEntry), tag],
     [fills.findLast((fill) => !isEntry(fill)), exitReason && exitReasonText(exitReason)],
   ]);
+  const [first, last] = [candleAt(candles, entryMs), candleAt(candles, exitMs)];
+  // The labels of a long trade's fills need more room than a few candles give.
+  const margin = Math.floor((last - first) / 10);
   return {
     candles,
     exits,
     fills: fills.map((fill) => ({ ...fill, label: labels.get(fill) })),
     trade: { entryMs, exitMs, entryPrice },
     firstSight: {
-      from: Math.max(-2, candleAt(candles, entryMs) - 50),
-      to: Math.min(candleAt(candles, exitMs) + 25, candles.length + 10),
+      from: Math.max(-2, first - 50) - margin,
+      to: Math.min(last + 25, candles.length + 10) + margin,
     },
   };
 }

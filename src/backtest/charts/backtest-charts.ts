@@ -230,7 +230,7 @@ function overviewOf({ options, originMs: ownOriginMs, barMs, toMs, bookPeriod }:
 
 /** @param leads the first lane of each market */
 function runInfoOf(
-  { name, members, endMs }: BacktestRecord,
+  { name, currency, members, endMs }: BacktestRecord,
   leads: readonly Lane[],
   overview: Overview & { readonly rowMs: number },
 ): RunInfo {
@@ -240,6 +240,7 @@ function runInfoOf(
     name,
     mode: "BACKTEST",
     isOnBars: true,
+    currency,
     ...(members && { isSwarm: true }),
     seed: leads[0].stage.settings.seed,
     agents: members?.length ?? 1,

@@ -37,7 +37,8 @@ export interface RunInfo {
   /** The time of day at time 0. For a backtest on bars it is Unix time, and each bar is an event. */
   readonly startNs: number;
   readonly isOnBars?: boolean;
-  /** Of a backtest. Its replay has no desk either. */
+  /** Of a backtest: its account's currency, and whether it is a swarm's, whose replay has no desk either. */
+  readonly currency?: string;
   readonly isSwarm?: boolean;
   /** Of a paper or live desk that has only a part of its account. The page then leaves the owner's holdings out. */
   readonly capital?: number | undefined;
