@@ -13,6 +13,7 @@ import { benchFeatures } from "./features.ts";
 import { benchFix } from "./fix/fix.ts";
 import { benchFrameToOrder } from "./frame-to-order/frame-to-order.ts";
 import { benchIdleDesk } from "./idle-desk.ts";
+import { benchOpening } from "./backtest/opening.ts";
 import { benchIngest } from "./ingest.ts";
 import { benchKernel } from "./kernel.ts";
 import { benchKill } from "./kill.ts";
@@ -69,6 +70,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   ladder: ({ say, data }) => benchLadder(say, data),
   "long-books": ({ data }) => benchLongBooks(data),
   commands: ({ say }) => benchCommands(say),
+  opening: ({ say }) => benchOpening(say),
   replay: ({ data }) => benchReplay(data === undefined ? {} : { data }),
 };
 

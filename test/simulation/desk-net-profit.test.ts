@@ -77,6 +77,10 @@ function play({ short, reports = "USD" }: { short: number; reports?: string }) {
   const [desk] = world.desks;
   const chat = new PositionChanges(desk, { market: "", fills: [], alerts: {} });
   desk.observers.add({ onFunding: (share) => chat.onFunding(share) });
+  world.kernel.run(19e9);
+  // As a standby that takes over, and has only the books.
+  const successor = new PositionChanges(desk, { market: "", fills: [], alerts: {} });
+  desk.observers.add({ onFunding: (share) => successor.onFunding(share) });
   world.kernel.run(60e9);
   const { trades, overheads } = tracker.finish(summarize(world, "time"));
   const exits = chat.take().filter(({ isExit }) => isExit);
@@ -85,7 +89,7 @@ function play({ short, reports = "USD" }: { short: number; reports?: string }) {
     const inChat = exits.find(({ first }) => first.agent === agent)?.profit;
     return { profit, funding, others: [told[agent][0].net, inChat] };
   };
-  return { up: rowOf("up-1"), down: rowOf("down-1"), overheads, paid };
+  return { up: rowOf("up-1"), down: rowOf("down-1"), overheads, paid, takenOver: successor.take() };
 }
 
 test.each([40, 100, 101])("a long of 100 and a short of %i each pay their own funding, in their trades", (short) => {
@@ -102,6 +106,16 @@ test("a trade in a foreign currency has the exchange rate's move in all three", 
   expect([up.profit, down.profit]).toEqual([expect.closeTo(-2_066, -1), expect.closeTo(2_026, -1)]);
   for (const { profit, others } of [up, down])
     expect(others).toEqual([expect.closeTo(profit, 6), expect.closeTo(profit, 6)]);
+});
+
+test("a chat that has lost a trade's exchange rate tells its profit at the rate of its exit", () => {
+  const [inDollars, inEuros] = ["USD", "EUR"].map((reports) => play({ short: 100, reports }));
+  expect(inDollars.takenOver.find(({ first }) => first.agent === "up-1")?.profit).toBeCloseTo(inDollars.up.profit, 6);
+  // Its funding was paid at the earlier rate, which makes a few euros.
+  expect(inEuros.takenOver.find(({ first }) => first.agent === "up-1")?.profit).toBeCloseTo(
+    0.8 * inDollars.up.profit,
+    -1,
+  );
 });
 
 test("bars of five seconds have the payments that come every four", () => {

@@ -1,3 +1,4 @@
+import { assert } from "../../core/assert.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
@@ -15,9 +16,6 @@ import type { FundingPaid } from "../../runs/performance/trade-funding.ts";
 
 /** Far more than a crash can take from the journal. */
 const FILLS_REMEMBERED = 1_000;
-
-/** An exchange rate that is this near to 1 is the rounding of a position in the reporting asset itself. */
-const RATE_NOISE = 1e-9;
 
 const NOTHING_YET = { qty: 0, notional: 0, entryNotional: 0, profit: 0, cost: 0, heldQty: 0 } as const;
 
@@ -60,6 +58,8 @@ export class PositionChanges {
   readonly #trips = new RoundTrips(() => undefined);
   /** The sum of the profits that each one's exits have been told with. */
   readonly #told = new WeakMap<Position, number>();
+  /** Trades in a foreign currency whose entries' exchange rate has been lost. They take that of their next fill. */
+  readonly #unrated = new WeakSet<Position>();
   readonly #fills: BookedFill[] = [];
   readonly #transfers: BookedFill[] = [];
   readonly #changes: PositionChange[] = [];
@@ -118,7 +118,9 @@ export class PositionChanges {
     const side = lots > 0 ? "buy" : "sell";
     this.#trips.add({ ...where, timeMs: 0, side, price, qty: Math.abs(qty), fee, pointValue: multiplier * rate });
     const position = this.#trips.of(where);
-    if (position !== undefined) this.#told.set(position, told);
+    assert(position !== undefined, "a fill opens a trade");
+    this.#told.set(position, told);
+    if (this.#isForeign(market) && this.#memory.entryRates?.[keyOf(where)] === undefined) this.#unrated.add(position);
   }
 
   #applyFills(): void {
@@ -145,7 +147,7 @@ export class PositionChanges {
     (isTransfer ? this.#transfers : this.#fills).push({
       ...valued,
       tag: valued.tag ?? (flatten && `flatten by ${flatten.by}`),
-      ...(listed.quoteAsset === options.reportingAsset && { price }),
+      ...(!this.#isForeign(market) && { price }),
       quotedPrice: price,
       agent: roster.agents[agent],
       venue: options.listing.venues[venue],
@@ -172,6 +174,7 @@ export class PositionChanges {
     if (cause === "split") return void this.#trips.splitBy(fill);
     const exited = before?.first.side === fill.side ? undefined : before;
     const { lot, multiplier = 1 } = this.#desk.options.markets[market].instrument;
+    if (before !== undefined && this.#unrated.delete(before)) this.#rate(before, (fill.pointValue ?? 1) / multiplier);
     if (exited !== undefined && qty - exited.heldQty > Number(lot.text) / 2) {
       // A reversal is an exit and an entry.
       const { heldQty } = exited;
@@ -196,10 +199,21 @@ export class PositionChanges {
     const after = this.#trips.of(fill);
     if (change !== undefined)
       change.heldQty = after === undefined ? 0 : after.heldQty * (after.first.side === "buy" ? 1 : -1);
-    const entryRate = after === undefined ? 1 : after.heldMoney / after.heldNotional / multiplier;
-    if (Math.abs(entryRate - 1) > RATE_NOISE) (this.#memory.entryRates ??= {})[keyOf(fill)] = entryRate;
-    else Reflect.deleteProperty(this.#memory.entryRates ?? {}, keyOf(fill));
+    if (after === undefined) Reflect.deleteProperty(this.#memory.entryRates ?? {}, keyOf(fill));
+    else if (this.#isForeign(market))
+      (this.#memory.entryRates ??= {})[keyOf(fill)] = after.heldMoney / after.heldNotional / multiplier;
     return undefined;
+  }
+
+  #rate(position: Position, rate: number): void {
+    position.heldMoney *= rate;
+    position.fees *= rate;
+    this.#told.set(position, (this.#told.get(position) ?? 0) * rate);
+  }
+
+  #isForeign(market: number): boolean {
+    const { listing, reportingAsset } = this.#desk.options;
+    return listing.markets[market].listed.quoteAsset !== reportingAsset;
   }
 
   /** An exit bears its share of what the trade has paid and no earlier exit was told with, such as the fees of its entries. */
