@@ -65,7 +65,7 @@ const Positions = liveTable({
   columns: [
     [
       "Instrument, price",
-      13,
+      15,
       ({ market, lots, exitTicks }, { run, now }) => [
         [marketText(run, market), PENS.strong],
         // The open P&L counts what closing would get.
@@ -88,7 +88,7 @@ const Positions = liveTable({
     ],
     [
       "Open P&L",
-      11,
+      9,
       ({ unrealized, realized }) =>
         realized === undefined
           ? [profitLine(unrealized)]
