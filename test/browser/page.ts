@@ -59,3 +59,34 @@ export async function expectPhoneDeck(page: Page, first: string): Promise<void> 
 export async function shownEvent(page: Page): Promise<number> {
   return Number((await page.locator(".event").innerText()).replaceAll(/\D/g, ""));
 }
+
+/**
+ * The texts of which a part is hidden at a side: by an element that does not scroll, or by the window.
+ * A text may be shortened if a tooltip has all of it.
+ */
+export function cutTexts(page: Page): Promise<string[]> {
+  return page.evaluate(`(() => {
+    const isCut = (node) => {
+      const range = document.createRange();
+      range.selectNode(node);
+      const { left, right } = range.getBoundingClientRect();
+      for (let box = node.parentElement; box !== document.documentElement; box = box.parentElement) {
+        const { display, overflowX, contain } = getComputedStyle(box);
+        if (display === "contents") continue;
+        if (overflowX === "auto") return false;
+        const edges = box.getBoundingClientRect();
+        const hides = overflowX !== "visible" || /strict|content/.test(contain);
+        if (hides && (left < edges.left - 1 || right > edges.right + 1)) return true;
+      }
+      return left < -1 || right > innerWidth + 1;
+    };
+    const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const nodes = [];
+    while (walker.nextNode()) nodes.push(walker.currentNode);
+    return nodes
+      .filter(({ data, parentElement }) => data.trim() !== "" && parentElement.checkVisibility())
+      .filter(({ data, parentElement }) => !parentElement.closest("[title]")?.title.includes(data.trim()))
+      .filter(isCut)
+      .map(({ data }) => data);
+  })()`);
+}
