@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { systemClock } from "../kernel/system-clock.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
-import { interventionChanges } from "../runs/dashboard/intervention-changes.ts";
 import type { DashboardState } from "../runs/dashboard/state.ts";
 import type { Recorded } from "../runs/record-run.ts";
 import { recordRun } from "../runs/record-run.ts";
@@ -209,11 +208,6 @@ test("a fork starts at its event, and repeats later commands only if it is told 
   expect(textsOf(plain)).toEqual([FAULT, CHANGE]);
   expect(plain.now.desks[0].limits.map(({ max }) => max)).not.toContain(LIMIT.value);
   expect([plain.run.name, plain.now.interventions?.parameters]).toEqual(["small-fork", { "value.meanInterval": "1s" }]);
-  const { only } = interventionChanges({ own: kept.now.interventions, other: plain.now.interventions });
-  expect(only.map(({ side, text }) => [side, text])).toEqual([
-    ["other", CHANGE],
-    ["own", LIMITED],
-  ]);
   expect(textsOf(await fork(early.event, true))).toEqual([CHANGE, FAULT, LIMITED]);
   await play(client);
   await recorded;

@@ -1,10 +1,11 @@
 import { execFile } from "node:child_process";
-import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { UserError } from "../core/errors.ts";
+import { LineSplitter } from "../store/import/line-splitter.ts";
 
 const LAUNCHER = fileURLToPath(new URL("../../bin/tradeswarm.js", import.meta.url));
 const OUTPUT_BYTES_MAX = 1 << 28;
+const LINE_BYTES_MAX = 1_000;
 /** How a command that is on no terminal says how far it is. */
 const PROGRESS_LINE = /^ +(\d+) % /;
 /** The page has no option `--set`, so that heading is left out. */
@@ -32,11 +33,12 @@ export async function runFork(
     );
     // The fork's first part is run twice, since it is checked against the journal first.
     let percent = 0;
-    if (stderr !== null)
-      createInterface(stderr).on("line", (line) => {
-        percent = Math.max(percent, Number(PROGRESS_LINE.exec(line)?.[1] ?? 0));
-        onProgress(percent / 100);
-      });
+    const onLine = (line: string): void => {
+      percent = Math.max(percent, Number(PROGRESS_LINE.exec(line)?.[1] ?? 0));
+      onProgress(percent / 100);
+    };
+    const lines = new LineSplitter({ onLine, onOverlongLine: () => undefined }, { lineBytesMax: LINE_BYTES_MAX });
+    stderr?.on("data", (text: string) => lines.push(Buffer.from(text)));
   });
   return (JSON.parse(output) as { run: string }).run;
 }

@@ -34,7 +34,7 @@ export function interventionText({ scenario, kernel, desks }: World, input: Exte
   return desk === undefined ? `a message to ${receiver}` : `${receiver}: ${operationText(desk, input.records)}`;
 }
 
-export function changeText({ path, value }: Change): string {
+export function changeText({ path, value }: Pick<Change, "path" | "value">): string {
   return `${path} = ${JSON.stringify(value)}`;
 }
 

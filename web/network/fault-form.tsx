@@ -1,7 +1,7 @@
 import { useFlight } from "../session/flight.ts";
 import { useCommand } from "../session/api.ts";
 import { Receipt } from "../parts/dialog.tsx";
-import { faultExamples } from "../../src/runs/dashboard/fault-examples.ts";
+import { faultExamples } from "./fault-examples.ts";
 import { type ReactNode, useState } from "react";
 
 export function FaultForm(): ReactNode {

@@ -3,7 +3,7 @@ import { useFetched } from "../session/fetched.ts";
 import { Panel } from "../parts/panel.tsx";
 import type { MomentPair } from "./same-moment.ts";
 import type { OptionChange } from "../../src/runs/comparison/compare-runs.ts";
-import { interventionChanges } from "../../src/runs/dashboard/intervention-changes.ts";
+import { interventionChanges } from "./intervention-changes.ts";
 import type { ReactNode } from "react";
 
 /** The settings in which two runs differ, and what only one of them has got from outside up to the moment shown. */

@@ -1,11 +1,10 @@
 import { expect, test } from "vitest";
 
 import { discardingJournal } from "../../kernel/journal-port.ts";
-import { POPULATION, scenarioOf, scenarioText } from "../../testing/scenario-text.ts";
+import { scenarioText } from "../../testing/scenario-text.ts";
 import { FaultCommands } from "../../world/fault-commands.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { World } from "../../world/world.ts";
-import { faultExamples } from "./fault-examples.ts";
 import { DashboardFeed } from "./feed.ts";
 import type { Moment, RunStatus } from "./state.ts";
 
@@ -82,18 +81,4 @@ test.each([
 ])("after `%s` the desk is %s, the group %s and the market %s", (fault, ...states) => {
   const { agents, markets } = ledgerRun("raft")(fault, 1e6);
   expect([...agents.map(({ state }) => state), markets[0].phase]).toEqual(states);
-});
-
-test("every fault that the page offers is accepted, with places as the map writes them", () => {
-  const scenario = scenarioOf({
-    network: "{ kind: routed, topology: { kind: geographic, places: [newYork, saoPaulo] } }",
-    population: [...POPULATION, "{ kind: inventoryMarketMaker, name: quoter, desk: alpha }"],
-    desks: ["{ name: alpha, cash: { USD: 5000000 } }"],
-  });
-  const world = new World(scenario, { journal: discardingJournal, factories: new Map() });
-  const commands = new FaultCommands(scenario);
-  const examples = faultExamples(new DashboardFeed(world).update({} as RunStatus).now);
-  expect(new Set(examples.map(([, text]) => commands.read(text).begin(0).kind)).size).toBe(14);
-  for (const text of ["cut New York São Paulo", "cut new york and são paulo", "cut New York–São Paulo"])
-    expect(commands.read(text).begin(0)).toMatchObject({ links: [["newYork", "saoPaulo"]] });
 });

@@ -1,5 +1,5 @@
-import { placeText } from "../../network/geography/place-text.ts";
-import type { Moment } from "./state.ts";
+import { placeText } from "../../src/network/geography/place-text.ts";
+import type { Moment } from "../../src/runs/dashboard/state.ts";
 
 type Example = readonly [title: string, command: string];
 

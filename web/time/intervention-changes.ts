@@ -1,4 +1,4 @@
-import type { InterventionsView } from "./state.ts";
+import type { InterventionsView } from "../../src/runs/dashboard/state.ts";
 
 type Intervention = InterventionsView["latest"][number];
 
