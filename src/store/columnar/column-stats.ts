@@ -38,7 +38,8 @@ export function measureColumn(values: ColumnArray, rows: number, stats: ColumnSt
     if (value > max) max = value;
     if (delta < deltaMin) deltaMin = delta;
     if (delta > deltaMax) deltaMax = delta;
-    if (unit !== 1 && delta !== 0) unit = greatestCommonDivisor(delta < 0 ? -delta : delta, unit);
+    // Times mostly step by their unit, which spares the division.
+    if (unit !== 1 && delta !== 0 && delta !== unit) unit = greatestCommonDivisor(delta < 0 ? -delta : delta, unit);
     previous = value;
   }
   // A step between two safe integers may itself be none; then its divisor means nothing either.
