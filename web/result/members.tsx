@@ -42,7 +42,7 @@ export function MembersPanel({ members }: { members: readonly MemberResult[] }):
       </Swatch>
     </button>
   );
-  const without: Column<MemberResult> = [WITHOUT, 12, (member) => gainText(member.without?.return ?? null)];
+  const without: Column<MemberResult> = [WITHOUT, 15, (member) => gainText(member.without?.return ?? null)];
   return (
     <Panel title="Members" note={hasReruns && `“${WITHOUT}” is the swarm’s return with that weight at 0`}>
       <Table
@@ -51,11 +51,12 @@ export function MembersPanel({ members }: { members: readonly MemberResult[] }):
         onRow={showTrades}
         empty={["No members", "A swarm’s members appear here."]}
         minor={["Weight", "Drawdown", "Sharpe"]}
+        unitPx={6}
         columns={[
-          ["Member", 18, nameCell, "text"],
+          ["Member", 34, nameCell, "text"],
           ["Weight", 10, ({ weight }) => percentText(weight)],
-          ["P&L", 19, ({ profit }) => <Profit value={profit.toFixed(8)} />],
-          ["Return", 12, (member) => gainText(member.return)],
+          ["P&L", 18, ({ profit }) => <Profit value={profit.toFixed(8)} />],
+          ["Return", 14, (member) => gainText(member.return)],
           ["Drawdown", 12, ({ drawdown }) => withTrueMinus(percentText(drawdown))],
           ["Sharpe", 9, ({ sharpe }) => withTrueMinus(numberText(sharpe))],
           ...(hasReruns ? [without] : []),

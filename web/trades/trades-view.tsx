@@ -107,12 +107,14 @@ export function TradesView(): ReactNode {
                   const trade = tradeAt(place);
                   if (trade === undefined) return <div key={place} style={{ height: ROW_PX }} />;
                   const { entryMs, exitReason, profit, tag } = trade;
+                  const ending = exitReason === undefined ? "(open)" : `→ ${exitReasonText(exitReason)}`;
                   return (
                     <button
                       key={trade.key}
                       className="entry"
                       style={{ height: ROW_PX }}
                       aria-current={place === current}
+                      title={`${tradeTitle(trade)}, ${timeText(entryMs)}: ${ownerOf(trade)} ${tag ?? ""} ${ending}`}
                       onClick={() => select(place)}
                     >
                       <span className="row spread">
@@ -122,7 +124,7 @@ export function TradesView(): ReactNode {
                       <small className="clip">
                         {timeText(entryMs)} {namesMember && ownerOf(trade)}{" "}
                         <span className="muted">
-                          {tag} {exitReason === undefined ? "(open)" : `→ ${exitReasonText(exitReason)}`}
+                          {tag} {ending}
                         </span>
                       </small>
                     </button>
