@@ -1,10 +1,11 @@
 // Serves a run's report, and those below it, at addresses under which their relative links work.
 import { globSync } from "node:fs";
-import { readFile, realpath } from "node:fs/promises";
+import { realpath } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { basename, join, sep } from "node:path";
 import { UserError } from "../core/errors.ts";
 import { regularFile } from "../runs/kinds/run-files.ts";
+import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { sendError, sendHtml } from "./files.ts";
 
 const REPORT = "report.html";
@@ -47,7 +48,7 @@ export async function sendReport(response: ServerResponse, url: URL, runs: Repor
   if (path === undefined) return sendError(response, 404, missingReportText(join(folder, file)));
   if (!path.startsWith((await realpath(folder)) + sep))
     throw new UserError(`${join(folder, file)} is a link that leads out of its run: open that file itself`);
-  const page = await readFile(regularFile(path), "utf8");
+  const page = boundedFile(regularFile(path), BytesMax.state).toString();
   sendHtml(response, page.replace("<body>", `<body>${runs.isList ? LINK_TO_LIST : LINK_SCRIPT}`));
 }
 

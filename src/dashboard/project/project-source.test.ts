@@ -93,7 +93,7 @@ test("a browser gets a page that names a missing report and the next step", asyn
   renameSync(at(SWEEP), at("runs/<b>"));
   const { url } = await client.request(`/report?run=${at("runs/<b>")}`);
   const headers = { ...client.credentials, accept: "text/html" };
-  const missing = await fetch(new URL("gone/report.html", url), { headers });
+  const missing = await fetch(url.replace("report.html", "gone/report.html"), { headers });
   expect([missing.status, missing.headers.get("content-type")]).toEqual([404, "text/html; charset=utf-8"]);
   expect(await missing.text()).toMatch(/runs\/&lt;b&gt;\/gone\/report.html is missing.*repeat the command/);
 });
