@@ -18,6 +18,7 @@ import { closeOperation } from "../../src/trading/close-position.ts";
 import { planDeskCommand } from "../../src/dashboard/desk-commands.ts";
 import { EarlierCommands } from "../../src/dashboard/earlier-commands.ts";
 import { earlierStarts } from "../../src/dashboard/desk/earlier-starts.ts";
+import { PairRig } from "../hedges/pair-rig.ts";
 import { KeptOrders } from "../../src/dashboard/desk/kept-orders.ts";
 
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market", exits: { stopTicks: 297_000 } } as const;
@@ -100,6 +101,20 @@ function figuresOfStatus({ agents, orders, ...status }: DeskStatus): object {
     orders: status.latestOrders?.map(({ agent, askedBy, side, status: state }) => [agent, askedBy, side, state]),
   };
 }
+
+test("a purchase for which no cash is left is counted and listed as denied, although no risk check has seen it", () => {
+  const rig = new PairRig({ waits: true, onStart: () => undefined });
+  let feed: DashboardFeed | undefined;
+  const kernel = { events: 1, nowNs: 0 };
+  rig.onPrepared = (desk) =>
+    void (feed = new DashboardFeed({ scenario: rig.scenario, kernel, desks: [desk], mode: "LIVE" }));
+  rig.start().run(7);
+  for (let times = 0; times < 3; times++) rig.call((agent, spot) => agent.buy(spot, { equity: "50%" }));
+  const { now, history } = reduce(undefined, (feed ?? expect.unreachable()).update({} as RunStatus));
+  expect(rig.denials).toContain("freeBalance");
+  expect(now.desks[0].denials).toEqual({ freeBalance: rig.denials.length });
+  expect(history.intents.filter(({ status }) => status === "denied").map(({ rule }) => rule)).toEqual(rig.denials);
+});
 
 describe.each(["spot", "contract"] as const)("a desk in a %s market", (kind) => {
   test("shows the same on its page and in its status, before and after two crashes", async () => {

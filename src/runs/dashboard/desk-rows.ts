@@ -41,6 +41,9 @@ export class DeskRows implements DeskObserver {
     desk.observers.add(this);
     desk.strategies.onShadow = ({ observers, path }): void =>
       observers.add(new DeskRows(desk, this.#tables, this.#swarm, path));
+    desk.record.earlyDenialListeners.add((order, reason) => {
+      if (order.market in desk.options.markets) this.#intents.addDenied(order, reason);
+    });
     desk.decisions.listeners.add(decisionListener(desk.name, this.#tables));
     watchFills(desk, ({ market, side, priceTicks, qtyLots: lots }, number, cause) => {
       if (cause === "fee" || cause === "dust") return;

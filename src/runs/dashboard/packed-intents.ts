@@ -1,3 +1,4 @@
+import type { DeniedReason } from "../../desk/model/denied-reason.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import { type Side, SIDE_NAMES } from "../../model/side.ts";
@@ -73,8 +74,7 @@ export class PackedIntents implements RowSource<IntentRow> {
 
   /** For an order that waits at the desk, and has met no check yet. @returns the row's id */
   addWaiting(terms: Terms): number {
-    const { bidTicks, askTicks } = this.#path.risk.desk.references[terms.market];
-    const id = this.#addTerms(terms, bidTicks > 0 && askTicks > 0 ? bidTicks + askTicks : 0, undefined);
+    const id = this.#addAtPresentMid(terms);
     const place = id % CAPACITY;
     this.#numbers[place * FIELDS + Field.allowedLots] = terms.qtyLots;
     this.#askers[place] = STRATEGY;
@@ -82,6 +82,20 @@ export class PackedIntents implements RowSource<IntentRow> {
     this.#objections[place] = null;
     this.#statuses[place] = "waiting";
     return id;
+  }
+
+  /** For an order that was denied before it reached the risk stage. */
+  addDenied(terms: Terms, rule: DeniedReason): void {
+    const place = this.#addAtPresentMid(terms) % CAPACITY;
+    this.#numbers[place * FIELDS + Field.allowedLots] = 0;
+    this.#askers[place] = STRATEGY;
+    this.#purposes[place] = "new";
+    this.#objections[place] = {
+      verdict: "denied",
+      rule,
+      explanation: explanation(this.#path.risk.desk, rule, undefined),
+    };
+    this.#statuses[place] = "denied";
   }
 
   /**
@@ -102,6 +116,11 @@ export class PackedIntents implements RowSource<IntentRow> {
     this.#objections[place] = null;
     this.#statuses[place] = "working";
     return id;
+  }
+
+  #addAtPresentMid(terms: Terms): number {
+    const { bidTicks, askTicks } = this.#path.risk.desk.references[terms.market];
+    return this.#addTerms(terms, bidTicks > 0 && askTicks > 0 ? bidTicks + askTicks : 0, undefined);
   }
 
   #addTerms(intent: Terms, midHalfTicks: number, heard: IntentRow["heard"]): number {

@@ -6,6 +6,8 @@ import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
+import type { DeniedReason } from "../../desk/model/denied-reason.ts";
+import type { DeniedOrder } from "../desk-record.ts";
 import type { DeskTimers } from "../desk-timers.ts";
 import { serve } from "./supervised-handlers.ts";
 import type { HostedFill, HostedOrderEvent } from "../../agents/strategy/working-orders.ts";
@@ -39,6 +41,7 @@ export class AgentReports {
   /** Called when an agent's order has ended, whether or not the agent listens. */
   onEnded: (agent: number, orderId: number) => void = () => undefined;
   readonly #members: readonly (HostedAgent | undefined)[];
+  readonly #desk: DeskAgentsDependencies;
   readonly #markets: readonly Market[];
   readonly #timers: DeskTimers;
   readonly #path: OrderPath;
@@ -56,7 +59,9 @@ export class AgentReports {
     }
   };
 
-  constructor(members: readonly (HostedAgent | undefined)[], { options, timers, path }: DeskAgentsDependencies) {
+  constructor(members: readonly (HostedAgent | undefined)[], desk: DeskAgentsDependencies) {
+    const { options, timers, path } = desk;
+    this.#desk = desk;
     this.#members = members;
     this.#markets = options.markets;
     this.#path = path;
@@ -98,6 +103,13 @@ export class AgentReports {
   denied(order: ReportedOrder & { readonly qtyLots: Lots }, orderId: number, reason: string, clampedBy?: string): void {
     const report = { status: "denied", orderId, qtyLots: order.qtyLots, leavesLots: 0, filledLots: 0 } as const;
     this.order(order, clampedBy === undefined ? report : { ...report, clampedBy }, reason);
+  }
+
+  /** The same for an order that never reaches the risk stage, which would have counted and listed it. */
+  deniedEarly(order: DeniedOrder, orderId: number, reason: DeniedReason, askedLots = order.qtyLots): void {
+    if (this.#desk.strategies.shadowOf(order.agent) === undefined)
+      this.#desk.record.onDeniedEarly({ ...order, qtyLots: askedLots }, reason);
+    this.denied(order, orderId, reason);
   }
 
   /** Reports a cancel or replace that finds no eligible order. As at a venue, the report has no order details. */
