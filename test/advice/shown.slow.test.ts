@@ -54,11 +54,11 @@ test("a swarm's dashboard has each member's questions, and the one that opened e
   await playback.advance({ timeNs: Infinity, event: Infinity });
   const { feed } = playback;
   expect(feed.update({} as never).history.decisions).toHaveLength(24);
-  const stored = new BacktestSource(place.file("runs/latest")).trades;
-  const { trades } = tradeList(await stored.trades(null));
+  const source = new BacktestSource(place.file("runs/latest")).trades;
+  const { trades } = tradeList(await source.trades(null));
   expect(trades).toHaveLength(4);
   for (const trade of trades) {
-    const chart = await stored.chart(trade, null);
+    const chart = await source.chart(trade, null);
     expect(chart.question).toMatchObject({ agent: trade.agent, snapshot: { bar: trade.tag === MARKUP ? 1 : 4 } });
   }
 });

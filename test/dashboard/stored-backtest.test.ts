@@ -2,7 +2,7 @@
 import { appendFileSync, readFileSync, realpathSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { backtest } from "../../src/backtest/program/backtest.ts";
+import { backtest, type BacktestCall } from "../../src/backtest/program/backtest.ts";
 import { readBacktestManifest } from "../../src/backtest/replay/backtest-manifest.ts";
 import { reloadInputs } from "../../src/backtest/replay/reload-inputs.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
@@ -56,7 +56,7 @@ function walk(name: string, count: number, { seed = 1, splitAt = Infinity } = {}
   return place.file(place.write(`${name}.csv`, [head, ...rows].join("\n")));
 }
 
-async function stored(options: Partial<Parameters<typeof backtest>[0]>) {
+async function stored(options: Pick<BacktestCall, "data"> & Partial<BacktestCall>) {
   const strategy = place.file(place.write("trailer.mjs", TRAILER));
   const { run = "", performance } = await backtest({ strategy, runs: place.file("runs"), check: false, ...options });
   const folder = realpathSync(run);
@@ -73,11 +73,11 @@ async function seenIn(folder: string, originMs: number): Promise<Map<string, Map
     ...manifest.settings,
     ...(await reloadInputs(manifest, folder, {})),
     onAgent: (agent) => {
-      agent.onSight = ({ bars, isPast, linesOf }) => {
-        for (const bar of isPast ? [] : bars)
+      agent.onSight = (sight) => {
+        for (const bar of sight.isPast ? [] : sight.bars)
           seen
             .getOrInsert(`${agent.name} ${bar.market.symbol}`, new Map())
-            .set(bar.openMs - originMs, candleOf(bar, originMs, linesOf(bar.market)));
+            .set(bar.openMs - originMs, candleOf(bar, originMs, sight.linesOf(bar.market)));
       };
     },
   });

@@ -231,7 +231,7 @@ test("a stop that the desk itself has withdrawn makes no sale suspect", () => {
 });
 
 test("a report has no trade of the house's for coins that were given up", () => {
-  const row = { timeMs: 1, instrument: "ETHUSDT", price: 3_000, qty: 1, fee: 0 };
+  const row = { timeMs: 1, instrument: "ETHUSDT", price: 3_000, quotedPrice: 3_000, qty: 1, fee: 0 };
   const givenUp = [
     { ...row, timeMs: 2, agent: "house", side: "buy", cause: "outside" },
     { ...row, timeMs: 2, agent: "a", side: "sell", cause: "outside" },
