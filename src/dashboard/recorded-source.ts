@@ -26,6 +26,7 @@ import { RunArchive } from "./run-archive.ts";
 import { storedResult } from "./run-result.ts";
 import type { DashboardSource } from "./source.ts";
 import { SessionTrades } from "./trades/session-trades.ts";
+import { unplayedTrades } from "./trades/unplayed-trades.ts";
 
 /** If a run takes longer to open, what it has stored is served first. */
 const OPENING_MS_MAX = 300;
@@ -44,6 +45,8 @@ export class RecordedSource implements DashboardSource {
   #clock: Playback["clock"] = { events: 0, nowNs: 0 };
   #feed: Playback["feed"] | undefined;
   readonly #result: RunResult | undefined;
+  /** Set if nothing of a replay is shown. */
+  #storedTrades: DashboardSource["trades"];
 
   /** @throws {UserError} if the folder holds no run */
   constructor(options: ArchiveOptions, signal: AbortSignal) {
@@ -63,7 +66,10 @@ export class RecordedSource implements DashboardSource {
       .catch((error: unknown) => {
         this.#problems.push(`The run cannot be replayed${this.#feed ? " any further" : ""}: ${errorText(error)}`);
       })
-      .finally(() => (this.#phase = "ended"));
+      .finally(() => {
+        if (this.#feed === undefined) this.#storedTrades = unplayedTrades(folder);
+        this.#phase = "ended";
+      });
     this.opened = Promise.race([promise, this.loaded, setTimeout(OPENING_MS_MAX, undefined, { ref: false })]);
   }
 
@@ -77,7 +83,7 @@ export class RecordedSource implements DashboardSource {
 
   get trades(): DashboardSource["trades"] {
     const { folder } = this.#options;
-    return isSession(folder) ? new SessionTrades(folder) : this.#feed?.trades;
+    return isSession(folder) ? new SessionTrades(folder) : (this.#feed?.trades ?? this.#storedTrades);
   }
 
   get charts(): DashboardSource["charts"] {
@@ -92,6 +98,7 @@ export class RecordedSource implements DashboardSource {
       pace: null,
       can: this.#result === undefined ? this.#can : [...this.#can, "summary"],
       ...(this.#result?.summary.madeUp !== undefined && { hasMadeUpPrices: true }),
+      ...(this.#storedTrades !== undefined && { showsStoredTrades: true }),
       problems: this.#problems,
     };
   }

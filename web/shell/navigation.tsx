@@ -83,8 +83,9 @@ const VIEWS: readonly View[] = [
     name: "trades",
     icon: <ChartCandlestick size={20} />,
     Content: paced(TradesView, 1_000),
-    applies: ({ run, desk, live }) =>
+    applies: ({ run, desk, live, status }) =>
       run.isOnBars === true ||
+      status.showsStoredTrades === true ||
       desk !== undefined ||
       live.history.fills.length > 0 ||
       run.mode === "PAPER" ||

@@ -62,6 +62,7 @@ export function TradesView(): ReactNode {
   };
   const timeText = (timeMs: number): string => momentText(run, list?.originMs ?? null, timeMs);
   const { curve, members = [] } = list ?? {};
+  const curveTitle = status.showsStoredTrades === true ? "P&L as stored" : "P&L over all starts";
   const namesMember = run.isOnBars !== true || run.isSwarm === true || run.agents > 1;
   const problem = error ?? chosen.error;
   return (
@@ -134,7 +135,7 @@ export function TradesView(): ReactNode {
             </div>
           </div>
         </Panel>
-        <Panel title={curve ? "P&L over all starts" : desk || run.isOnBars === true ? "Equity" : "Price"}>
+        <Panel title={curve ? curveTitle : desk || run.isOnBars === true ? "Equity" : "Price"}>
           {list && (
             <SeriesChart
               label="The whole run"

@@ -9,7 +9,7 @@ import { BACKTEST_FILE, hasFile, readRunJson } from "../../runs/kinds/run-files.
 import { storedResult } from "../run-result.ts";
 import { StoredCharts } from "./stored-charts.ts";
 import { endOfCharts, endOfTables, type StoredEnd } from "./stored-end.ts";
-import { allTrades, indexedTrades } from "./stored-trades.ts";
+import { allTrades, indexedTrades } from "../trades/stored-trades.ts";
 
 const SEQUENCE = 1;
 const NO_CHART = { candles: [], fills: [], isCut: false } as const;

@@ -66,7 +66,7 @@ export interface RunStatus {
   readonly hasTour?: boolean;
   /** Set for a stored run whose summary says that its prices are made up. */
   readonly hasMadeUpPrices?: boolean;
-  /** Set for a backtest without stored charts, which has only its trades and its equity. */
+  /** Set for a run that has only its stored trades and equity: a backtest without charts, or one that cannot be replayed. */
   readonly showsStoredTrades?: boolean;
   /** What is missing or damaged, in sentences. */
   readonly problems: readonly string[];

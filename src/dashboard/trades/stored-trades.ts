@@ -1,4 +1,4 @@
-// A backtest's `trades.json`, with times that count from the run's start.
+// A run's `trades.json`, with times that count from the run's start.
 import { readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
