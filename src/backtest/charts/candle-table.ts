@@ -61,6 +61,8 @@ export class CandleTable {
   finish(terms: MarketTerms, intervalMs: number, endMs: number): void {
     if (this.candles.lastKey === -Infinity) this.#addData(terms, intervalMs, endMs);
     this.#endMerged();
+    this.candles.finish();
+    this.merged.finish();
   }
 
   #addData(terms: MarketTerms, intervalMs: number, endMs: number): void {

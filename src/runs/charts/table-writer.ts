@@ -9,12 +9,15 @@ const REVOCABLE_ROWS = 64;
 
 const COLUMN = new Float64Array(BLOCK_ROWS_MAX + REVOCABLE_ROWS);
 const DESCRIBED = newColumnBlock();
+const NO_CELLS = new Float64Array(0);
+/** The room of a table that is finished, for the next one. */
+let spare = NO_CELLS;
 let encoded = new ViewedBuffer(0);
 
 /** Collects the rows of one table of `charts.bin`, and packs them block by block. */
 export class TableWriter {
   /** Row after row. It is another array after `nextRow`. */
-  cells = new Float64Array(0);
+  cells = NO_CELLS;
   readonly #spool: BlockSpool;
   readonly #scales: readonly number[];
   readonly #width: number;
@@ -53,14 +56,21 @@ export class TableWriter {
     while (this.lastKey > key) this.#end -= this.#width;
   }
 
+  /** No row may follow. A second call gives the same. */
   finish(): StoredTable {
     if (this.#end > 0) this.#pack(this.#end / this.#width);
+    if (this.cells.length > spare.length) spare = this.cells;
+    this.cells = NO_CELLS;
     return { width: this.#width, blocks: this.#blocks };
   }
 
   #makeRoom(): void {
     if (this.#end === this.#cellsMax) return this.#pack(this.#end / this.#width - REVOCABLE_ROWS);
-    const grown = new Float64Array(Math.min(this.#cellsMax, Math.max(64 * this.#width, 8 * this.#end)));
+    const isSpareEnough = spare.length >= this.#cellsMax;
+    const grown = isSpareEnough
+      ? spare.subarray(0, this.#cellsMax)
+      : new Float64Array(Math.min(this.#cellsMax, Math.max(16 * this.#width, 64 * this.#end)));
+    if (isSpareEnough) spare = NO_CELLS;
     grown.set(this.cells);
     this.cells = grown;
     return undefined;
@@ -79,7 +89,7 @@ export class TableWriter {
       const { encoding, widthBytes, base, unit } = DESCRIBED;
       encoded.f64.set([encoding, widthBytes, base, unit, scale], column * COLUMN_NUMBERS);
     }
-    this.#blocks.push(addBlock(this.#spool, encoded.u8.slice(0, at), this.cells[0], rows));
+    this.#blocks.push(addBlock(this.#spool, encoded.u8.subarray(0, at), this.cells[0], rows));
     this.cells.copyWithin(0, rows * width, this.#end);
     this.#end -= rows * width;
   }
