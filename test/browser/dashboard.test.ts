@@ -154,7 +154,7 @@ test("an operator halts, resumes, flattens and changes a limit, and the replay s
   await shows(dialog, /has 0 working orders/);
   expect(await violations(page)).toEqual([]);
 
-  await button(page, "Release, with a reason").press("Enter");
+  await button(page, "Resume, with a reason").press("Enter");
   expect(await button(page, "Resume trading").isDisabled()).toBe(true);
   await page.keyboard.type("Drill\n");
   await shows(dialog, /has [1-9]\d* working orders? and 1 position/);

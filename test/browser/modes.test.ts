@@ -103,7 +103,7 @@ test("a strategy goes live after two questions, and a hung desk is halted at its
 
   const again = await harness.serve(args);
   expect(again.url).toBe(desk.url);
-  await button(page, "Release, with a reason").press("Enter");
+  await button(page, "Resume, with a reason").press("Enter");
   await page.keyboard.type("Restarted\n");
   await shows(dialog, /has [1-9]\d* working.*Resume acknowledged/s);
   await page.close();

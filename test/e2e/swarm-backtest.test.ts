@@ -223,6 +223,7 @@ test("the dashboard shows the members, and each trade on its own member's chart"
   const { now, history } = swarm;
   expect(now.agents.map(({ name }) => name)).toEqual(["down", "up"]);
   expect(history.fills).toHaveLength((now.agents[0].fills ?? 0) + (now.agents[1].fills ?? 0));
+  expect(new Set(history.fills.map(({ agent }) => agent))).toEqual(new Set(["down", "up"]));
 
   for (const [at, member] of ["down", "up"].entries()) {
     const alone = await stored(`${member}.ts`, "--cash", "5000");

@@ -4,6 +4,8 @@ import { type Call, PERP, type PairOptions, PairRig, SPOT } from "./pair-rig.ts"
 import { hedgeStatusText, hedgesOf } from "../../src/live/desk/hedges-status.ts";
 import { FOR_HEDGE } from "../../src/desk/model/order-label.ts";
 import { buyingPowerAt } from "../../src/desk/risk/budget.ts";
+import { deskView } from "../../src/runs/dashboard/desk-view.ts";
+import { closeOperation } from "../../src/trading/close-position.ts";
 
 const bidding = (options?: PairOptions): PairRig =>
   new PairRig(options).call((agent, spot) => agent.buy(spot, { qty: 1, price: 2990 }));
@@ -13,6 +15,17 @@ const holding = (options?: PairOptions): PairRig =>
 const PAIR = [0.999, -0.999];
 
 describe("the rule", () => {
+  test.each([
+    [SPOT, PERP],
+    [PERP, SPOT],
+  ])("closes both legs when a person closes market %i, as the page says before", (market, otherLeg) => {
+    const rig = holding();
+    const { holdings = [] } = deskView(rig.desk, rig.nowNs);
+    expect(holdings.find((each) => each.market === market)).toMatchObject({ otherLeg });
+    rig.hand(closeOperation(rig.desk, { agent: holdings[0].agent, market }));
+    expect(rig.run(5).holds).toEqual([0, 0]);
+  });
+
   test("follows the position in and out, and the strategy hears of it", () => {
     const rig = holding();
     expect([rig.holds, rig.alerts]).toEqual([PAIR, []]);

@@ -203,6 +203,13 @@ describe("a member's line", () => {
     expect(deskAgents(rig.desk, new Set(), rig.nowNs)[0].state === "trading").toBe(hold === undefined);
   });
 
+  test("keeps the time of a kill across a restart", () => {
+    const rig = onBars(buyer()).run(2).kill("halt");
+    const killedNs = rig.run(1).desk.kill.engaged[0].atNs;
+    const { alerts } = deskView(rig.run(60).crash().start().run(5).desk, rig.nowNs);
+    expect(alerts).toContainEqual(expect.objectContaining({ alert: "killEngaged", sinceNs: killedNs }));
+  });
+
   test("says that it trades while one of its two exchanges works", () => {
     const rig = onBars(buyer(), { venues: ["X", "Y"] }).run(2);
     rig.faultsAt[1].isFeedLost = true;

@@ -151,7 +151,10 @@ export function OutcomePanel({ entry }: { entry: DecisionEntry }): ReactNode {
             <span className="large">
               <Profit value={gains.reduce((a, b) => a + b).toFixed(2)} />
             </span>
-            <small>Its fills at the last price below, before fees</small>
+            <small>
+              If its fills were held until {clockText(run, data[0].at(-1) ?? timeNs)}, before fees. Trades has what the
+              trade made.
+            </small>
           </div>
         )}
         {record && record.adviser === undefined && (

@@ -27,7 +27,7 @@ export function InputsPanel({ entry: { record, intents, event, timeNs } }: { ent
         <div className="outcome">
           <FactTree value={orderInputs(run, intents[0])} />
           <div>
-            <EarlierPrices market={intents[0].market} timeNs={timeNs} />
+            <EarlierPrices intent={intents[0]} timeNs={timeNs} />
           </div>
         </div>
       )}
@@ -37,11 +37,17 @@ export function InputsPanel({ entry: { record, intents, event, timeNs } }: { ent
 
 const BARS_BEFORE = 60;
 
-function EarlierPrices({ market, timeNs }: { market: number; timeNs: number }): ReactNode {
+/** The chart's bars may be longer than the strategy's, so it ends with the price that the order itself has seen. */
+function EarlierPrices({ intent: { market, midTicks }, timeNs }: { intent: IntentRow; timeNs: number }): ReactNode {
   const { run, history } = useFlight();
-  const bars = history.bars.filter((bar) => bar.market === market && bar.timeNs + run.barNs <= timeNs);
-  const data = sampled(bars.slice(-BARS_BEFORE), ({ close }) => close * Number(run.markets[market].tick));
-  return bars.length > 1 && <SeriesChart label="Price before the decision" data={data} colour="market" />;
+  const closes = history.bars
+    .filter((bar) => bar.market === market && bar.timeNs + run.barNs < timeNs)
+    .slice(-BARS_BEFORE)
+    .map((bar) => ({ ...bar, timeNs: bar.timeNs + run.barNs }));
+  if (closes.length === 0) return null;
+  const points = midTicks === null ? closes : [...closes, { ...closes[0], timeNs, close: midTicks }];
+  const data = sampled(points, ({ close }) => close * Number(run.markets[market].tick));
+  return <SeriesChart label="Price before the decision" data={data} colour="market" />;
 }
 
 function orderInputs(run: RunInfo, intent: IntentRow): object {
@@ -69,7 +75,7 @@ const PURPOSES = {
 /** What an order would do, in place of the reasons that code does not give. */
 function effectText(
   run: RunInfo,
-  { purpose, market, side, lots, positionLots, priceTicks, midTicks }: IntentRow,
+  { purpose, askedBy, market, side, lots, positionLots, priceTicks, midTicks }: IntentRow,
 ): string {
   const after = positionLots + (side === "buy" ? lots : -lots);
   const bps = priceTicks === null || midTicks === null ? 0 : (priceTicks / midTicks - 1) * 1e4;
@@ -77,7 +83,8 @@ function effectText(
     bps === 0 || purpose === "close"
       ? ""
       : `, ${Math.abs(bps).toFixed(1)} bp ${bps < 0 ? "below" : "above"} the market`;
-  return `${PURPOSES[purpose]}${place}. If filled, it takes the position from ${quantityText(run, market, positionLots)} to ${quantityText(run, market, after)}.`;
+  const what = askedBy === "hedge" ? "An order that follows the other leg of its pair" : PURPOSES[purpose];
+  return `${what}${place}. If filled, it takes the position from ${quantityText(run, market, positionLots)} to ${quantityText(run, market, after)}.`;
 }
 
 function termsText(run: RunInfo, { purpose, market, priceTicks }: IntentRow): string {

@@ -104,6 +104,9 @@ function CloseDialog({ chosen: { agent, market }, onClose }: { chosen: HoldingVi
           The desk closes the position at the market, within its limits, and cancels its stop and take-profit. The
           strategy keeps running and may enter again.
         </p>
+        {held?.otherLeg !== undefined && (
+          <p>This is one leg of a hedged pair, so the desk closes {marketText(run, held.otherLeg)} too.</p>
+        )}
         <button
           className="button primary"
           disabled={held === undefined || (receipt !== undefined && receipt.state !== "failed")}

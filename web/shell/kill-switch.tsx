@@ -40,7 +40,7 @@ export function KillSwitch({ desk }: { desk: DeskView }): ReactNode {
 const EFFECTS: Readonly<Record<KillGrade, string>> = {
   reduceOnly: "Positions may only get smaller",
   halt: "Cancels orders, keeps positions and stops",
-  flatten: "Cancels orders, closes positions",
+  flatten: "Cancels orders and stops, closes positions",
 };
 
 function Controls({ desk }: { desk: DeskView }): ReactNode {
@@ -58,6 +58,7 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
     // Enter is held there.
     hold.current?.focus();
   };
+  const stops = desk.orders.filter(({ isStop }) => isStop).length;
   const engage = (): void => {
     setConfirming(false);
     send({ kind: "kill", desk: desk.name, grade, ...scope });
@@ -83,8 +84,9 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
             </select>
           </label>
           <small>
-            The desk has {countText(desk.orders.filter(({ isStop }) => !isStop).length, "working order")} and{" "}
-            {countText(desk.holdings?.length ?? 0, "position")}.
+            The desk has {countText(desk.holdings?.length ?? 0, "position")},{" "}
+            {countText(desk.orders.length - stops, "working order")} and {countText(stops, "stop order")} at the
+            exchange.
           </small>
         </div>
         <HoldButton ref={hold} onHeld={grade === "flatten" ? () => setConfirming(true) : engage}>
@@ -148,7 +150,7 @@ function Engaged({
       <KillProgress kill={kill} />
       {reason === undefined ? (
         <button className="button" onClick={() => setReason("")}>
-          Release, with a reason
+          Resume, with a reason
         </button>
       ) : (
         <form

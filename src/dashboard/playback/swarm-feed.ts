@@ -130,9 +130,16 @@ export class SwarmFeed {
       const market = this.#markets.findIndex(({ symbol }) => symbol === instrument);
       const { tick, lot } = this.#markets[market];
       const amounts = { priceTicks: Math.round(price / tick), lots: Math.round(qty / lot) };
-      this.#tables.fills.add({ desk: null, agent, market, side, ...amounts, intent: null });
-      point[side === "buy" ? "buys" : "sells"]++;
       const member = this.#memberOfAgent.get(agent);
+      this.#tables.fills.add({
+        desk: null,
+        agent: member?.track.name ?? agent,
+        market,
+        side,
+        ...amounts,
+        intent: null,
+      });
+      point[side === "buy" ? "buys" : "sells"]++;
       if (member !== undefined) member.fills++;
     }
   }

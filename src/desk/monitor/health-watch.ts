@@ -8,7 +8,7 @@ import type { AlertName } from "./alert-kinds.ts";
 import { isByBreaker } from "./circuit-breakers.ts";
 import type { HealthPolicy } from "./health-policy.ts";
 import { FAILING_JOURNAL, HALTING_VENUE, SHUTDOWN } from "./kill-sources.ts";
-import type { KillSwitch } from "./kill-switch.ts";
+import type { Kill, KillSwitch } from "./kill-switch.ts";
 import { scopeTitle } from "./scope-text.ts";
 import { VOLATILITY_HALT } from "./volatility-halts.ts";
 import { dueSinceNs, venueDueSinceNs } from "./market-pauses.ts";
@@ -201,12 +201,11 @@ export class HealthWatch {
       if (by === SHUTDOWN) continue;
       const isOver = (): boolean =>
         !this.#kill.engaged.some((other) => other.scope === scope && other.by === by && other.grade === grade);
-      const name = isByBreaker(by) ? "breakerTripped" : (ALERT_OF[by] ?? "killEngaged");
       // A harder grade at the same scope is news.
-      const about = { subject: `${gradeText(grade)} of ${scopeTitle(scope)}`, ...aboutOf(scope) };
+      const about = { subject: killSubject(kill), ...aboutOf(scope) };
       // A volatility halt ends by itself, and may come again at once; all others a person ends.
       const settleNs = by === VOLATILITY_HALT ? SETTLE_NS : 0;
-      this.#raise({ name, ...about, detail: `by ${by}`, isOver, settleNs });
+      this.#raise({ name: alertOfKill(kill), ...about, detail: `by ${by}`, isOver, settleNs });
       if (nowNs - atNs <= this.#policy.killNsMax) continue;
       const left = (): number => {
         const { pending, unknown } = this.#kill.status(kill);
@@ -218,6 +217,15 @@ export class HealthWatch {
       this.#raise({ name: "killUnfinished", ...about, detail, isOver: () => left() === 0 });
     }
   }
+}
+
+export function alertOfKill({ by }: Kill): AlertCause["name"] {
+  return isByBreaker(by) ? "breakerTripped" : (ALERT_OF[by] ?? "killEngaged");
+}
+
+/** The subject of the alerts about a kill. */
+export function killSubject({ grade, scope }: Kill): string {
+  return `${gradeText(grade)} of ${scopeTitle(scope)}`;
 }
 
 function seconds(durationNs: Nanos): string {

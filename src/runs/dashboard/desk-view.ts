@@ -3,6 +3,9 @@ import type { Block } from "../../desk/model/block-kinds.ts";
 import { nearestOf } from "../../desk/model/exit-prices.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
+import type { Alert } from "../../desk/monitor/alert-book.ts";
+import { alertOfKill, killSubject } from "../../desk/monitor/health-watch.ts";
+import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
@@ -94,7 +97,8 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
       subject,
       ...aboutOf(about),
       detail,
-      sinceNs,
+      // A kill outlasts a restart, and its alert is raised anew.
+      sinceNs: killOfAlert(desk, { kind, subject })?.atNs ?? sinceNs,
       ...(monitor.alerts.isFading(kind.name, subject) && { isFading: true }),
     })),
     // A desk has no clock before its first event.
@@ -227,11 +231,16 @@ function positionView(desk: Desk, { market, nowNs }: { market: number; nowNs: nu
   };
 }
 
+function killOfAlert(desk: Desk, { kind, subject }: Pick<Alert, "kind" | "subject">): Kill | undefined {
+  return desk.kill.engaged.find((kill) => alertOfKill(kill) === kind.name && killSubject(kill) === subject);
+}
+
 function holdingViews(desk: Desk): HoldingView[] {
   return protectionOf(desk.agents.contingent, desk.path).map(
     ({ agent, market, lots, exits, stopLots, restingLots, problem = null }) => {
       const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
       const { stopTicks = null, profitTicks = null } = nearestOf(exits, lots);
+      const pair = desk.path.risk.desk.hedges.of(agent, market);
       return {
         agent: desk.roster.agents[agent],
         market,
@@ -241,6 +250,7 @@ function holdingViews(desk: Desk): HoldingView[] {
         targetTicks: profitTicks,
         cover: { stopLots, restingLots, problem },
         isClosing: isBeingClosed(desk, { agent, market }),
+        ...(pair && { otherLeg: pair.lead === market ? pair.hedge : pair.lead }),
       };
     },
   );

@@ -283,6 +283,8 @@ export interface HoldingView extends Readonly<Record<"market" | "lots" | "costTi
   /** The lots that have a stop, those whose stop rests at the exchange, and why they differ. Not in a backtest. */
   readonly cover?: { readonly stopLots: number; readonly restingLots: number; readonly problem: string | null };
   readonly isClosing?: boolean;
+  /** The market of the other leg, if this is one of a hedged pair. */
+  readonly otherLeg?: number;
 }
 
 export interface OrderView {

@@ -1,6 +1,6 @@
 const TEXTS = new Map(
   Object.entries({
-    stop: "Stop",
+    stop: "Stop-loss",
     trailingStop: "Trailing stop",
     breakEven: "Break-even stop",
     takeProfit: "Take-profit",
@@ -15,7 +15,7 @@ const TEXTS = new Map(
     roll: "Rolled to the next contract",
     split: "Paid out at a split",
     hedge: "Followed the other leg",
-    unwind: "Unwound without its hedge",
+    unwind: "Unwound, as it had no hedge",
     operator: "Closed by the operator",
     outside: "Closed outside the desk",
   }),
