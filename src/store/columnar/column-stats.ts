@@ -38,8 +38,9 @@ export function measureColumn(values: ColumnArray, rows: number, stats: ColumnSt
     if (value > max) max = value;
     if (delta < deltaMin) deltaMin = delta;
     if (delta > deltaMax) deltaMax = delta;
-    // Times mostly step by their unit, which spares the division.
-    if (unit !== 1 && delta !== 0 && delta !== unit) unit = greatestCommonDivisor(delta < 0 ? -delta : delta, unit);
+    // Times mostly step by a multiple of their unit, and a division finds that much sooner than a remainder.
+    if (unit !== 1 && delta !== 0 && !Number.isInteger(delta / unit))
+      unit = greatestCommonDivisor(Math.abs(delta), unit);
     previous = value;
   }
   // A step between two safe integers may itself be none; then its divisor means nothing either.
