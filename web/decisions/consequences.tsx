@@ -152,8 +152,7 @@ export function OutcomePanel({ entry }: { entry: DecisionEntry }): ReactNode {
               <Profit value={gains.reduce((a, b) => a + b).toFixed(2)} />
             </span>
             <small>
-              If its fills were held until {clockText(run, data[0].at(-1) ?? timeNs)}, before fees. Trades has what the
-              trade made.
+              If its fills were still held at the last price below, before fees. Trades has the real result.
             </small>
           </div>
         )}

@@ -93,6 +93,8 @@ export class ChartSeries {
       }),
     );
     api.panes()[0].setStretchFactor(trade === undefined ? 3.5 : 5);
+    // An indicator's pane is low, and would have no figure on its scale at the usual spacing.
+    for (const pane of api.panes().slice(1)) pane.priceScale("right").applyOptions({ tickMarkDensity: 1.1 });
     const steps = (title: keyof typeof LEVEL_COLOURS): ISeriesApi<"Line"> =>
       api.addSeries(LineSeries, {
         ...QUIET,
