@@ -35,8 +35,11 @@ async function setUp() {
   Object.assign(place.env, { BINANCE_API_KEY: account.apiKey, BINANCE_API_SECRET: account.secret });
   const terms = `--exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500`;
   const args = `live bids.mjs ${terms} --confirm=bids --no-dashboard --desk desk`.split(" ");
+  // Without a symbol, the polls of a slow start would use up the weight that a halt takes for Binance's limit.
   const whenResting = (count: number) =>
-    eventually(async () => expect(await account.call("GET /api/v3/openOrders")).toHaveLength(count));
+    eventually(async () =>
+      expect(await account.call("GET /api/v3/openOrders", { symbol: "ETHUSDT" })).toHaveLength(count),
+    );
   return { place, args, folder: new DeskFolder(place.file("desk")), whenResting };
 }
 
