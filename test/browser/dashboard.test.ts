@@ -151,13 +151,13 @@ test("an operator halts, resumes, flattens and changes a limit, and the replay s
   await holdEnter(page, /Kill acknowledged/);
   await shows(dialog, /Halt: whole desk.*\b(\d+) of \1 orders? confirmed/s);
   await shows(page.locator(".kill"), /HALTED/);
-  await shows(dialog, /has 0 working orders/);
+  await shows(dialog, /, 0 working orders and/);
   expect(await violations(page)).toEqual([]);
 
   await button(page, "Resume, with a reason").press("Enter");
   expect(await button(page, "Resume trading").isDisabled()).toBe(true);
   await page.keyboard.type("Drill\n");
-  await shows(dialog, /has [1-9]\d* working orders? and 1 position/);
+  await shows(dialog, /has 1 position, [1-9]\d* working orders? and 0 stop orders/);
 
   await button(page, /^Hold/).press("3");
   await holdEnter(page, /cannot be undone/);

@@ -75,7 +75,7 @@ test("a desk's page agrees with status, confirms only by a touch of its own, and
   expect(await page.evaluate(CUT_OFF)).toEqual([]);
 
   await press(page, "Shift+K");
-  await shows(dialog, /has 2 working orders and 2 positions/);
+  await shows(dialog, /has 2 positions, 2 working orders and \d stop orders?/);
   await button(page, /Reduce only/).click();
   await holdEnter(page, /Reduce only: whole desk/);
   await button(page, /^2 Halt/).click();

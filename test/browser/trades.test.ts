@@ -38,14 +38,14 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
   const legend = page.getByRole("group", { name: "Legend" });
   await shows(panel(page, "Price"), /1 d bars of.*sma\(3\) \d.*<i>gap<\/i> −?\d/s);
   expect(await overflowing(page)).toEqual([]);
-  await panel(page, "Orders")
+  await panel(page, "Fills")
     .getByRole("row", { name: /Sell OTHER/ })
     .first()
     .click();
   await shows(panel(page, "Trade"), /Long 1 OTHER.*1 d bars of the strategy.*sma\(3\).*<i>gap<\/i>/s);
   await shows(
     panel(page, "Entry and exit"),
-    /Tag\s+<b>up<\/b>\s+Stop\s+\d.*Take-profit\s+\d.*Exit reason\s+(Stop|Take-profit)/s,
+    /Tag\s+<b>up<\/b>\s+Stop\s+\d.*Take-profit\s+\d.*Exit reason\s+(Stop-loss|Take-profit)/s,
   );
   expect(await violations(page)).toEqual([]);
 
