@@ -79,6 +79,9 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
   expect(Number(stopPrice)).toBeCloseTo(signal.close * 0.97, 1);
   expect(Number(targetPrice)).toBeCloseTo(signal.close * 1.05, 1);
   expect((await new DashboardClient(url).request("/api/chart?agent=down")).status).toBe(400);
+  // In the past a phone unfolds its timeline.
+  await page.setViewportSize(PHONE);
+  await button(page, "Timeline").click();
   await expectPhoneDeck(page, "Positions");
   await page.keyboard.press("n");
   await expectPhoneDeck(page, "Agents");

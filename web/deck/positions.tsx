@@ -17,12 +17,12 @@ const LOSS: Pen = { font: "figures", colour: "sell", arrow: -1 };
 const PacedProfit = paced(ProfitParts, 250);
 
 export function PositionsPanel(): ReactNode {
-  const { desk } = useFlight();
+  const { run, desk } = useFlight();
   return (
     desk && (
       <Panel title="Positions" note={`Net ${moneyText(desk.netExposure)}`}>
         <div style={{ height: HEADINGS_PX + ROW_PX * Math.min(ROWS_SHOWN, desk.positions.length) }}>
-          <Positions />
+          {run.isOnBars === true ? <BacktestPositions /> : <DeskPositions />}
         </div>
         <PacedProfit />
         <Holdings />
@@ -58,44 +58,50 @@ function ProfitParts(): ReactNode {
   );
 }
 
-const Positions = liveTable({
-  rowsOf: ({ desk }) => desk?.positions ?? [],
-  linesPerRow: 2,
-  empty: ["No positions", "The first fill opens one."],
-  columns: [
-    [
-      "Instrument, price",
-      15,
-      ({ market, lots, exitTicks }, { run, now }) => [
-        [marketText(run, market), PENS.strong],
-        // The open P&L counts what closing would get.
-        exitTicks === undefined
-          ? [`last ${priceText(run, market, now.markets[market].lastTicks)}`, PENS.small]
-          : [`${lots > 0 ? "bid" : "ask"} ${priceText(run, market, exitTicks)}`, PENS.small],
+const DeskPositions = positionsTable({ name: 15, position: 11, profit: 9 });
+/** Its last column also has each market's realized profit. */
+const BacktestPositions = positionsTable({ name: 12, position: 9, profit: 14 });
+
+function positionsTable(widths: Record<"name" | "position" | "profit", number>): ReturnType<typeof liveTable> {
+  return liveTable({
+    rowsOf: ({ desk }) => desk?.positions ?? [],
+    linesPerRow: 2,
+    empty: ["No positions", "The first fill opens one."],
+    columns: [
+      [
+        "Instrument, price",
+        widths.name,
+        ({ market, lots, exitTicks }, { run, now }) => [
+          [marketText(run, market), PENS.strong],
+          // The open P&L counts what closing would get.
+          exitTicks === undefined
+            ? [`last ${priceText(run, market, now.markets[market].lastTicks)}`, PENS.small]
+            : [`${lots > 0 ? "bid" : "ask"} ${priceText(run, market, exitTicks)}`, PENS.small],
+        ],
+        "text",
       ],
-      "text",
+      [
+        "Position, cost",
+        widths.position,
+        ({ market, lots, costTicks }, { run }) =>
+          lots === 0
+            ? [["Flat", PENS.figures]]
+            : [
+                [quantityText(run, market, lots), PENS.large],
+                [`at ${priceText(run, market, costTicks)}`, PENS.small],
+              ],
+      ],
+      [
+        "Open P&L",
+        widths.profit,
+        ({ unrealized, realized }) =>
+          realized === undefined
+            ? [profitLine(unrealized)]
+            : [profitLine(unrealized), [`realized ${moneyText(realized)}`, PENS.small]],
+      ],
     ],
-    [
-      "Position, cost",
-      11,
-      ({ market, lots, costTicks }, { run }) =>
-        lots === 0
-          ? [["Flat", PENS.figures]]
-          : [
-              [quantityText(run, market, lots), PENS.large],
-              [`at ${priceText(run, market, costTicks)}`, PENS.small],
-            ],
-    ],
-    [
-      "Open P&L",
-      9,
-      ({ unrealized, realized }) =>
-        realized === undefined
-          ? [profitLine(unrealized)]
-          : [profitLine(unrealized), [`realized ${moneyText(realized)}`, PENS.small]],
-    ],
-  ],
-});
+  });
+}
 
 function profitLine(value: Money): Line {
   const amount = Number(value);
