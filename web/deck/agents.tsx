@@ -24,7 +24,8 @@ export function AgentsPanel(): ReactNode {
           rows={ranked}
           rowPx={42}
           empty={["No agents", "This scenario has no population."]}
-          minor={["Trend", "Fills", "Denied"]}
+          minor={["Fills", "Denied", "Trend"]}
+          unitPx={4}
           columns={[
             [
               "Agent",
@@ -42,10 +43,10 @@ export function AgentsPanel(): ReactNode {
               "text",
             ],
             ["Trend", 13, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
-            ["P&L", 18, ({ profit }) => <Profit value={profit} />],
+            ["P&L", 19, ({ profit }) => <Profit value={profit} />],
             [
               "Position",
-              19,
+              22,
               ({ positionLots }) => {
                 const held = [...positionLots.keys()].filter((each) => positionLots[each] !== 0);
                 const shown = held.includes(market) ? market : held.at(0);
@@ -66,7 +67,7 @@ export function AgentsPanel(): ReactNode {
             ["Denied", 12, ({ denied }) => numberText(denied)],
             [
               "State",
-              20,
+              18,
               ({ state }) =>
                 state === "trading" ? (
                   <span className="muted">{hasEnded ? "Ended" : "Trading"}</span>
