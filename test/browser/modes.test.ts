@@ -105,7 +105,7 @@ test("a strategy goes live after two questions, and a hung desk is halted at its
   expect(again.url).toBe(desk.url);
   await button(page, "Resume, with a reason").press("Enter");
   await page.keyboard.type("Restarted\n");
-  await shows(dialog, /has [1-9]\d* working.*Resume acknowledged/s);
+  await shows(dialog, /, [1-9]\d* working.*Resume acknowledged/s);
   await page.close();
   await again.stop();
   await venue.stop();
