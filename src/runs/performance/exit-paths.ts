@@ -17,10 +17,10 @@ export function exitPathFinder(changes: readonly OwnedLevels[]): (trade: RoundTr
   // What a fill changes is dated by its venue, and so may be older than the change before it.
   const inOrder = changes.toSorted((a, b) => a.timeMs - b.timeMs);
   const byOwner = new Map(
-    Array.from(Map.groupBy(inOrder, ({ agent, instrument }) => `${agent} ${instrument}`), ([owner, own]) => [
-      owner,
-      { own, timesMs: own.map(({ timeMs }) => timeMs) },
-    ]),
+    Array.from(
+      Map.groupBy(inOrder, ({ agent, instrument }) => `${agent} ${instrument}`),
+      ([owner, own]) => [owner, { own, timesMs: own.map(({ timeMs }) => timeMs) }],
+    ),
   );
   return ({ agent, instrument, venue, entryMs, exitMs, exitReason }) => {
     const { own = [], timesMs = [] } = byOwner.get(`${agent} ${instrument}`) ?? {};
