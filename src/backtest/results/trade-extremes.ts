@@ -1,4 +1,5 @@
-import { gainAt, noteGain, type Position } from "../../runs/performance/round-trips.ts";
+import { gainAt } from "../../desk/model/trade-record.ts";
+import { noteGain, type Position } from "../../runs/performance/round-trips.ts";
 import type { Row } from "../engine/bar-cursor.ts";
 
 /**

@@ -91,13 +91,14 @@ export class PositionHistory {
       yield { kind: "pastHoldingsKept", market, ...this.holdings[market].saved(settledNs[venue]) };
       for (const [agent, results] of this.#results[market].entries())
         if (results !== undefined && results.trades.length > 0)
-          yield { kind: "tradesKept", agent, market, trades: results.trades.map((trade) => ({ ...trade })) };
+          yield { kind: "tradesKept", agent, market, trades: structuredClone(results.trades) };
     }
   }
 
   restore(entry: PastHoldingsEntry | TradesEntry): void {
-    if (entry.kind === "pastHoldingsKept") this.holdings[entry.market].restore(entry);
-    else this.#results[entry.market][entry.agent] = new TradeResults(entry.trades);
+    if (entry.kind === "pastHoldingsKept") return this.holdings[entry.market].restore(entry);
+    const { agent, market, trades } = entry;
+    this.#results[market][agent] = new TradeResults(trades, this.#portfolio.subAccounts[agent].positions[market].lots);
   }
 
   /** Dust, and a close from outside, belong to the venue's fill before them. That may be days older than its booking. */
@@ -116,8 +117,9 @@ export class PositionHistory {
     this.holdings[market].add(agent, lots, atNs);
     if (agent === HOUSE) return;
     const { lots: heldLots, listed } = this.#portfolio.subAccounts[agent].positions[market];
-    const lotPrice = (priceTicks * listed.tickLotUnits + Math.sign(lots) * feeUnitsPerLot) / this.#scale(market);
-    this.resultsOf(agent, market).add({ atNs, lots, heldLots, lotPrice, tradeId, isCrumb });
+    const scale = this.#scale(market);
+    const [lotPrice, lotFee] = [(priceTicks * listed.tickLotUnits) / scale, feeUnitsPerLot / scale];
+    this.resultsOf(agent, market).add({ atNs, lots, heldLots, lotPrice, lotFee, tradeId, isCrumb });
   }
 
   #scale(market: number): number {

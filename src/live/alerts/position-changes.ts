@@ -6,7 +6,8 @@ import { valueFill, valueFunding, watchFills } from "../../runs/events/desk-fill
 import type { SessionFill } from "../../runs/performance/sources/session-fills.ts";
 import { asQuoted, attributeFills } from "../../runs/performance/sources/session-fills.ts";
 import { assetKeyOf } from "../../runs/performance/hedged-trades.ts";
-import { netSoFar, type Position, RoundTrips } from "../../runs/performance/round-trips.ts";
+import { resumeTrade } from "../../desk/model/trade-record.ts";
+import { type Position, RoundTrips } from "../../runs/performance/round-trips.ts";
 import type { RoundTrip } from "../../runs/performance/track-record.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { NewsMemory } from "./news-memory.ts";
@@ -56,8 +57,6 @@ export class PositionChanges {
   readonly #known: ReadonlySet<string>;
   /** The trades as they were before the fills that wait here. */
   readonly #trips = new RoundTrips(() => undefined);
-  /** The sum of the profits that each one's exits have been told with. */
-  readonly #told = new WeakMap<Position, number>();
   /** Trades in a foreign currency whose entries' exchange rate has been lost. They take that of their next fill. */
   readonly #unrated = new WeakSet<Position>();
   readonly #fills: BookedFill[] = [];
@@ -112,14 +111,14 @@ export class PositionChanges {
     const [qty, rate] = [lots * Number(lot.text), this.#memory.entryRates?.[keyOf(where)] ?? 1];
     const results = history.resultsOf(agent, market);
     const { heldCost = qty * price * multiplier } = results;
-    const { gain = -heldCost, funding = 0 } = results.heldCost === undefined ? {} : (results.trades.at(-1) ?? {});
-    const told = (gain + heldCost) * rate - funding;
-    const fee = (heldCost - qty * price * multiplier) * rate - told;
+    const booked = results.trades.at(-1);
+    // The books have a trade's funding in both assets, and only the reporting asset's sum knows the rates of its payments.
+    const realised = booked?.record ? (booked.record.realised + booked.record.funding) * rate - booked.funding : 0;
     const side = lots > 0 ? "buy" : "sell";
-    this.#trips.add({ ...where, timeMs: 0, side, price, qty: Math.abs(qty), fee, pointValue: multiplier * rate });
+    this.#trips.add({ ...where, timeMs: 0, side, price, qty: Math.abs(qty), fee: 0, pointValue: multiplier * rate });
     const position = this.#trips.of(where);
     assert(position !== undefined, "a fill opens a trade");
-    this.#told.set(position, told);
+    resumeTrade(position, { heldCost: heldCost * rate, realised });
     if (this.#isForeign(market) && this.#memory.entryRates?.[keyOf(where)] === undefined) this.#unrated.add(position);
   }
 
@@ -194,7 +193,7 @@ export class PositionChanges {
       change.cost += exited === undefined ? 0 : (exited.heldMoney * qty) / exited.heldQty;
     }
     if (exited !== undefined && change?.isExit === true) this.#exit(fill, exited, change);
-    else this.#trips.add(fill);
+    else this.#trips.add(fill, true);
 
     const after = this.#trips.of(fill);
     if (change !== undefined)
@@ -208,7 +207,8 @@ export class PositionChanges {
   #rate(position: Position, rate: number): void {
     position.heldMoney *= rate;
     position.fees *= rate;
-    this.#told.set(position, (this.#told.get(position) ?? 0) * rate);
+    position.enteredMoney *= rate;
+    position.realised *= rate;
   }
 
   #isForeign(market: number): boolean {
@@ -216,14 +216,10 @@ export class PositionChanges {
     return listing.markets[market].listed.quoteAsset !== reportingAsset;
   }
 
-  /** An exit bears its share of what the trade has paid and no earlier exit was told with, such as the fees of its entries. */
   #exit(fill: BookedFill, position: Position, change: PositionChange): void {
-    const told = this.#told.get(position) ?? 0;
-    const [netBefore, share] = [netSoFar(position), Math.min(1, fill.qty / position.heldQty)];
+    const before = position.realised;
     this.#trips.add(fill);
-    const profit = netSoFar(position) - netBefore + share * (netBefore - told);
-    this.#told.set(position, told + profit);
-    change.profit += profit;
+    change.profit += position.realised - before;
     this.#notePair(position, change);
   }
 

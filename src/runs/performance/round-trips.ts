@@ -1,26 +1,18 @@
 import type { ExitLevels, RoundTrip, TrackCharge, TrackFill } from "./track-record.ts";
-import { valueOf } from "./statistics/turnover.ts";
+import {
+  addEntry,
+  addExit,
+  DUST,
+  gainAt,
+  netProfit,
+  newTrade,
+  type TradeRecord,
+} from "../../desk/model/trade-record.ts";
 
-/** Sums of decimal quantities leave dust in floating point. A real remainder is a far larger share of the entries. */
-const DUST = 1e-12;
-
-/** A trade that is still open. */
-export interface Position {
+/** A trade that is still open, with what its row and its chart need beside the money. */
+export interface Position extends TradeRecord {
   readonly first: TrackFill;
-  heldQty: number;
-  enteredQty: number;
-  entryNotional: number;
-  exitNotional: number;
   lastPrice: number;
-  fees: number;
-  funding: number;
-  dividends: number;
-  /** For fills with a `pointValue`: what the held quantity has cost, in prices and in money, and the gain of all exits. */
-  heldNotional: number;
-  heldMoney: number;
-  gain: number;
-  /** The value of all entries, in the account's currency. */
-  enteredMoney: number;
   /** The extremes of `gainAt` so far. */
   bestGain: number;
   worstGain: number;
@@ -64,7 +56,8 @@ export class RoundTrips {
       }
   }
 
-  add(fill: TrackFill): void {
+  /** @param isCrumb see `addExit` */
+  add(fill: TrackFill, isCrumb = false): void {
     const { agent, instrument, price, qty, fee, venue } = fill;
     const market = venue === undefined ? instrument : `${instrument} ${venue}`;
     let positions = this.#positions.get(agent);
@@ -73,29 +66,13 @@ export class RoundTrips {
     if (position === undefined) positions.set(market, (position = emptyPosition(fill)));
     position.lastPrice = price;
     noteGain(position, gainAt(position, price, fill.pointValue));
-    if (position.first.side === fill.side) {
-      position.heldQty += qty;
-      position.enteredQty += qty;
-      position.entryNotional += qty * price;
-      position.fees += fee;
-      position.heldNotional += qty * price;
-      position.heldMoney += qty * price * (fill.pointValue ?? 1);
-      position.enteredMoney += valueOf(fill);
-      return;
-    }
+    if (position.first.side === fill.side) return addEntry(position, fill);
     const dust = DUST * position.enteredQty;
     const exitQty = qty > position.heldQty + dust ? position.heldQty : qty;
     const exitFee = fee * (exitQty / qty);
-    realise(position, exitQty, fill);
-    position.heldQty -= exitQty;
-    position.exitNotional += exitQty * price;
-    position.fees += exitFee;
+    addExit(position, { price, qty: exitQty, fee: exitFee, pointValue: fill.pointValue }, isCrumb);
     if (position.heldQty > dust) return;
-    position.trip = tripOf(position, {
-      exitMs: fill.timeMs,
-      heldValue: 0,
-      exitReason: fill.exit ?? fill.tag ?? "order",
-    });
+    position.trip = tripOf(position, fill.timeMs, fill.exit ?? fill.tag ?? "order");
     this.#onClosed(position.trip);
     positions.delete(market);
     if (exitQty < qty) this.add({ ...fill, qty: withoutDust(qty - exitQty, dust), fee: fee - exitFee });
@@ -154,23 +131,13 @@ export class RoundTrips {
           typeof given === "number" ? { ...position.first, price: given > 0 ? given : position.lastPrice } : given;
         const closed = { ...position };
         noteGain(closed, gainAt(closed, mark.price, mark.pointValue));
-        realise(closed, closed.heldQty, mark);
-        const trip = tripOf(closed, { exitMs, heldValue: closed.heldQty * mark.price });
-        return statesHeld ? { ...trip, heldQty: closed.heldQty, lastPrice: mark.price } : trip;
+        const { heldQty } = position;
+        addExit(closed, { price: mark.price, qty: heldQty, fee: 0, pointValue: mark.pointValue });
+        const trip = tripOf(closed, exitMs);
+        return statesHeld ? { ...trip, heldQty, lastPrice: mark.price } : trip;
       }),
     );
   }
-}
-
-/** What a trade would have made if its rest were closed at a price: with dividends, and before fees and funding. */
-export function gainAt(position: Position, price: number, pointValue = 1): number {
-  const gain = position.gain + position.heldQty * price * pointValue - costOf(position, pointValue);
-  return (position.first.side === "buy" ? gain : -gain) + position.dividends;
-}
-
-/** What a trade's exits have made so far, less all its fees and funding. */
-export function netSoFar({ first, gain, fees, funding, dividends }: Position): number {
-  return (first.side === "buy" ? gain : -gain) - fees - funding + dividends;
 }
 
 export function noteGain(position: Position, gain: number): void {
@@ -196,11 +163,7 @@ function reprice(position: Position, { side, pointValue = 1 }: TrackFill, notion
   const { trip } = position;
   if (trip === undefined) return;
   noteGain(position, gainAt(position, 0, pointValue));
-  Object.assign(trip, tripOf(position, { exitMs: trip.exitMs, heldValue: 0, exitReason: trip.exitReason }));
-}
-
-function costOf(position: Position, pointValue: number): number {
-  return position.first.isMargined === true ? position.heldNotional * pointValue : position.heldMoney;
+  Object.assign(trip, tripOf(position, trip.exitMs, trip.exitReason));
 }
 
 function shareOfEntries({ enteredMoney }: Position, money: number): number | undefined {
@@ -209,56 +172,19 @@ function shareOfEntries({ enteredMoney }: Position, money: number): number | und
   return Math.abs(share) < DUST ? 0 : share;
 }
 
-function realise(
-  position: Position,
-  qty: number,
-  { price, pointValue = 1 }: Pick<TrackFill, "price" | "pointValue">,
-): void {
-  const share = qty / position.heldQty;
-  position.gain += qty * price * pointValue - share * costOf(position, pointValue);
-  position.heldNotional *= 1 - share;
-  position.heldMoney *= 1 - share;
-}
-
 /** A small remainder must not inherit the rounding error of the large position before it. */
 function withoutDust(qty: number, dust: number): number {
   return Number(qty.toFixed(Math.max(0, Math.ceil(-Math.log10(dust)))));
 }
 
 function emptyPosition(first: TrackFill): Position {
-  return {
-    first,
-    heldQty: 0,
-    enteredQty: 0,
-    entryNotional: 0,
-    exitNotional: 0,
-    lastPrice: 0,
-    fees: 0,
-    funding: 0,
-    dividends: 0,
-    heldNotional: 0,
-    heldMoney: 0,
-    gain: 0,
-    enteredMoney: 0,
-    bestGain: 0,
-    worstGain: 0,
-    exits: undefined,
-    trip: undefined,
-  };
+  const record = newTrade(first.side === "buy", first.isMargined);
+  return Object.assign(record, { first, lastPrice: 0, bestGain: 0, worstGain: 0, exits: undefined, trip: undefined });
 }
 
-function tripOf(
-  position: Position,
-  { exitMs, heldValue, exitReason }: { exitMs: number; heldValue: number; exitReason?: string | undefined },
-): RoundTrip {
-  const { first, enteredQty, entryNotional, fees, funding, dividends } = position;
-  const { pointValue } = first;
-  const exitNotional = position.exitNotional + heldValue;
-  const profit =
-    (first.side === "buy" ? 1 : -1) * (pointValue === undefined ? exitNotional - entryNotional : position.gain) -
-    fees -
-    funding +
-    dividends;
+function tripOf(position: Position, exitMs: number, exitReason?: string): RoundTrip {
+  const { first, enteredQty, entryNotional, exitNotional, fees, funding, dividends } = position;
+  const profit = netProfit(position);
   return {
     agent: first.agent,
     instrument: first.instrument,
@@ -270,13 +196,12 @@ function tripOf(
     exitPrice: exitNotional / enteredQty,
     fees,
     funding,
-    // Rounding must not turn a break-even trade into a win.
-    profit: Math.abs(profit) < DUST * Math.abs(entryNotional) * (pointValue ?? 1) ? 0 : profit,
+    profit,
     return: shareOfEntries(position, profit),
     runUp: shareOfEntries(position, position.bestGain),
     drawdown: shareOfEntries(position, position.worstGain),
     dividends: dividends || undefined,
-    pointValue,
+    pointValue: first.pointValue,
     tag: first.tag,
     exitReason,
     venue: first.venue,

@@ -44,7 +44,7 @@ export class TimeLimits implements DeskObserver {
   #ageMs(agent: number, market: number, nowNs: Nanos): number | undefined {
     const { options, strategies } = this.#desk;
     const booked = strategies.pathOf(agent).history.resultsOf(agent, market).trades.at(-1);
-    if (booked?.gain !== undefined) return Math.floor((nowNs - booked.openedNs) / NS_PER_MILLISECOND);
+    if (booked?.record !== undefined) return Math.floor((nowNs - booked.openedNs) / NS_PER_MILLISECOND);
     const { memory, bars } = this.#parts.onBars;
     const { open = [] } = memory.of(options.roster.agents[agent])?.trades ?? {};
     const saved = open.find((name) => marketSavedAs(name, options.markets) === options.markets[market]);

@@ -1,3 +1,4 @@
+import type { TradeRecord } from "../trade-record.ts";
 import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import type { AccountCharge, VenueOrder } from "../venue-account.ts";
 import type { VenueFill } from "../venue-fill.ts";
@@ -110,10 +111,12 @@ export interface TradesEntry {
 /** A position from flat to flat. Money is in whole units of the quote asset. */
 export interface BookedTrade {
   readonly openedNs: Nanos;
-  /** What its sales have brought, less its purchases and fees. Left out if an earlier release has opened it. */
+  /** While it is open, with its quantities in lots. Left out if the books do not know all of its entries. */
+  record?: TradeRecord;
+  /** Once it is closed, all that stays of its record: the profit before funding. */
   gain?: number;
-  /** What the lots that are still held have cost, with their fees and funding; negative for a short position. */
-  heldCost: number;
+  /** Only in journals that have no `record`: see `heldCostOf`. There, an open trade's `gain` is its sales less its purchases and fees. */
+  readonly heldCost?: number;
   /** In the reporting asset, unlike the others; positive if it was paid. */
   funding: number;
   /** Both are left out while it is open. */
