@@ -66,7 +66,10 @@ test.each([
   const run = spawnSync(process.execPath, [...program, "run", "s.yaml", "--json"], options);
   expect(run.status).toBe(exitCode);
   expect((JSON.parse(run.stdout) as Summary).setAside?.[0].reason).toMatch(reason);
-  expect(spawnSync(process.execPath, [...program, "replay", "runs/latest"], options).stdout).toMatch(/^equal/);
+  // A replay never has the same garbage in its heap, and a smaller heap stands for more of it.
+  const replaying = deed === "leaks" ? program.with(0, "--max-old-space-size=740") : program;
+  const replay = spawnSync(process.execPath, [...replaying, "replay", "runs/latest"], options);
+  expect(replay.stdout, replay.stderr).toMatch(/^equal/);
 });
 
 const SPIN =

@@ -9,6 +9,8 @@ export class CodeOwner {
   /** Its number at the watchdog's thread. */
   readonly subject: number;
   timeoutNs: Nanos = 0;
+  /** How much of the memory the process may fill before this code is blamed for a leak. */
+  memoryShare = 1 / 2;
   /** Calls of its factory and handlers so far. */
   turns = 0;
   /** Processor time of its callbacks and services. */

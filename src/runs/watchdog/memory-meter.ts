@@ -1,5 +1,6 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
+import type { CodeOwner } from "./code-owner.ts";
 import { JOB_COUNTS, jobBytesOf, jobSizeOf } from "./job-size.ts";
 
 /** Of the machine, or of the container. */
@@ -21,12 +22,13 @@ export function usedBytes(): number {
 export class MemoryMeter {
   readonly #grownBytes = new Map<number, number>();
 
-  isToBlame(subject: number, bytesBefore: number, bytesAfter: number): boolean {
+  isToBlame({ subject, memoryShare }: CodeOwner, bytesBefore: number, bytesAfter: number): boolean {
+    const dangerBytes = memoryShare * MEMORY_BYTES;
     const grown = (this.#grownBytes.get(subject) ?? 0) + bytesAfter - bytesBefore;
     this.#grownBytes.set(subject, grown);
-    if (bytesAfter < MEMORY_BYTES / 2 || grown < MEMORY_BYTES / 8) return false;
+    if (bytesAfter < dangerBytes || grown < MEMORY_BYTES / 8) return false;
     // A backtest's fills and plots grow during its strategy's calls too.
-    if (bytesAfter - jobBytesOf(jobSizeOf(JOB_COUNTS)) < MEMORY_BYTES / 2) return false;
+    if (bytesAfter - jobBytesOf(jobSizeOf(JOB_COUNTS)) < dangerBytes) return false;
     for (const other of this.#grownBytes.values()) if (other > grown) return false;
     this.#grownBytes.clear();
     return true;

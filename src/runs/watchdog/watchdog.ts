@@ -7,10 +7,10 @@ import { looksSoFar, register, runAs, shield, unshield } from "./watched-call.ts
 
 export const RUN_ISOLATION: Isolation = { watchdog: { watch }, timeoutNs: 5 * NS_PER_SECOND };
 
-/** The journal says where agents were stopped. A slower machine must not stop more of them. */
+/** The journal says where agents were stopped. A slower machine, or more garbage in the heap, must not stop one sooner. */
 export const REPLAY_ISOLATION: Isolation = {
   ...RUN_ISOLATION,
-  watchdog: { watch: (name, onSlow) => watch(name, onSlow, { timeoutFactor: 10 }) },
+  watchdog: { watch: (name, onSlow) => watch(name, onSlow, { timeoutFactor: 10, memoryShare: 2 / 3 }) },
 };
 
 /** A desk's process must be back before its lease runs out and its watcher ends it. */
@@ -42,6 +42,7 @@ interface WatchOptions {
   readonly isSynchronous?: boolean;
   readonly isOnDesk?: boolean;
   readonly timeoutFactor?: number;
+  readonly memoryShare?: number;
 }
 
 function watch(name: string, onSlow?: () => void, options: WatchOptions = {}): Watch {
@@ -64,6 +65,7 @@ class AgentWatch implements Watch {
     if (isSynchronous) subjectsOfBacktests.set(name, subject);
     const owner = new CodeOwner(name, subject);
     owner.isSynchronous = isSynchronous;
+    owner.memoryShare = options.memoryShare ?? owner.memoryShare;
     this.#owner = owner;
     this.#culprit = CULPRITS.find((each) => each.name === name && (isOnDesk || each.subject === owner.subject));
     this.#onSlow = onSlow;
