@@ -7,12 +7,11 @@ import type { RunStatus } from "../../runs/dashboard/state.ts";
 import type { Trades, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 import { BACKTEST_FILE, hasFile, readRunJson } from "../../runs/kinds/run-files.ts";
 import { storedResult } from "../run-result.ts";
-import { StoredCharts } from "./stored-charts.ts";
-import { endOfCharts, endOfTables, type StoredEnd } from "./stored-end.ts";
+import { StoredCharts, chartWithoutCandles } from "./stored-charts.ts";
+import { endOfCharts, endOfTables, type StoredEnd, NO_HISTORY } from "./stored-end.ts";
 import { allTrades, indexedTrades } from "../trades/stored-trades.ts";
 
 const SEQUENCE = 1;
-const NO_CHART = { candles: [], fills: [], isCut: false } as const;
 
 /** A backtest on bars, from its stored files alone. Nothing of it runs here: a `RunArchive` replays past moments. */
 export class BacktestSource {
@@ -37,7 +36,7 @@ export class BacktestSource {
     this.charts = charted && new StoredCharts(folder, charted.reader, () => this.#readTrades());
     this.trades = {
       trades: () => this.#readTrades(),
-      chart: (leg) => this.charts?.ofTrade(leg) ?? { ...NO_CHART, exits: leg.exits ?? [] },
+      chart: (leg) => this.charts?.ofTrade(leg) ?? chartWithoutCandles(leg),
     };
     const abilities = {
       report: hasFile(folder, "report.html"),
@@ -68,8 +67,7 @@ export class BacktestSource {
   update(status: RunStatus, after?: number): Update {
     const { run, now, history } = this.#end;
     if (after !== SEQUENCE) return { kind: "snapshot", sequence: SEQUENCE, run, status, now, history };
-    const nothing = { bars: [], points: [], fills: [], intents: [], decisions: [], marks: [] };
-    return { kind: "changes", after, sequence: SEQUENCE, status, now, history: nothing };
+    return { kind: "changes", after, sequence: SEQUENCE, status, now, history: NO_HISTORY };
   }
 
   #openCharts(): { readonly reader: ChartReader; readonly end: StoredEnd } | undefined {

@@ -34,7 +34,7 @@ export class StoredCharts implements ChartSource {
   async ofTrade(leg: RoundTrip): Promise<TradeChart> {
     const { originMs, barMs, lanes } = this.#reader.index;
     const lane = lanes.find((each) => each.agent === leg.agent && each.instrument === leg.instrument);
-    if (lane === undefined) return { candles: [], exits: leg.exits ?? [], fills: [], isCut: false };
+    if (lane === undefined) return chartWithoutCandles(leg);
     const [entryMs, exitMs] = [originMs + leg.entryMs, originMs + leg.exitMs];
     const head = storedCandles(this.#reader, lane, [entryMs, entryMs - 1], [BARS_BEFORE, 0]);
     const within = this.#reader.count(lane.candles, [entryMs, exitMs]);
@@ -106,4 +106,8 @@ export class StoredCharts implements ChartSource {
     if (hasFile(this.#folder, DECISIONS_FILE)) await readSteps(join(this.#folder, DECISIONS_FILE), questions.onStep);
     return questions;
   }
+}
+
+export function chartWithoutCandles(leg: RoundTrip): TradeChart {
+  return { candles: [], exits: leg.exits ?? [], fills: [], isCut: false };
 }

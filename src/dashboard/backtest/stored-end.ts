@@ -7,7 +7,7 @@ import { storedTable } from "../../runs/kinds/stored-table.ts";
 /** Only a replay counts a backtest's events. No moment has a higher number than this. */
 const END_EVENT = Number.MAX_SAFE_INTEGER;
 const POINTS_MAX = 2_000;
-const NO_HISTORY: History = { bars: [], points: [], fills: [], intents: [], decisions: [], marks: [] };
+export const NO_HISTORY: History = { bars: [], points: [], fills: [], intents: [], decisions: [], marks: [] };
 
 export type StoredEnd = Pick<DashboardState, "run" | "now" | "history">;
 

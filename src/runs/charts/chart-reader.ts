@@ -4,7 +4,7 @@ import { crc32 } from "node:zlib";
 import { UserError } from "../../core/errors.ts";
 import { firstFrom } from "../../core/first-from.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
-import type { Encoding } from "../../store/columnar/column-codec.ts";
+import { blockBytes, type Encoding } from "../../store/columnar/column-codec.ts";
 import { decodeColumn } from "../../store/columnar/column-decoder.ts";
 import { ViewedBuffer } from "../../store/columnar/viewed-buffer.ts";
 import { openWhileUsed } from "../../store/scratch-file.ts";
@@ -93,9 +93,10 @@ export class ChartReader {
       for (const [place, column] of columns.entries()) {
         const [encoding, widthBytes, base, unit, scale] = from.f64.subarray(place * COLUMN_NUMBERS);
         const target = column.subarray(done, done + rows);
-        decodeColumn({ encoding: encoding as Encoding, widthBytes, base, unit }, { from, at, target, rows });
+        const encoded = { encoding: encoding as Encoding, widthBytes, base, unit };
+        decodeColumn(encoded, { from, at, target, rows });
         if (scale !== 1) for (let row = 0; row < rows; row++) target[row] /= scale;
-        at += 8 * Math.ceil((widthBytes * rows) / 8);
+        at += blockBytes(encoded, rows);
       }
       done += rows;
     }
