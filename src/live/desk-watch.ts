@@ -23,7 +23,9 @@ export interface DeskWatchOptions {
   readonly onNoMetrics?: (problem: string) => void;
   /** Receives log lines, and enables sending alerts by the desks' rules. Without it, no alerts are sent. */
   readonly log?: ((line: string, fields?: object) => void) | undefined;
-  /** For the one desk of a paper or live process, if it has chats. */
+  /** The folder of the one desk of a paper or live process. */
+  readonly folder?: string;
+  /** For that desk, if it has chats. */
   readonly news?: DeskNewsOptions | undefined;
 }
 
@@ -49,6 +51,7 @@ export class DeskWatch {
     pair,
     metrics: address,
     log,
+    folder,
     news,
     ...serving
   }: DeskWatchOptions): Promise<DeskWatch> {
@@ -57,7 +60,7 @@ export class DeskWatch {
     if (log === undefined) return new DeskWatch(server, undefined);
     const onOutcome = (channel: string, outcome: string): void =>
       metrics.metrics.notifications.inc({ channel, outcome });
-    const sender = new AlertSender({ log, onOutcome });
+    const sender = new AlertSender({ log, onOutcome, folder });
     for (const desk of desks) desk.monitor.notify = (notification) => sender.send(desk.name, notification);
     return new DeskWatch(server, sender, news && new DeskNews(desks[0], sender, news));
   }

@@ -8,6 +8,7 @@ import { differencesOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 import { attributeFills } from "../../src/runs/performance/sources/session-fills.ts";
 import { giveUpOperation } from "../../src/trading/give-up.ts";
+import { alertLine, alertMessage } from "../../src/live/alerts/alert-message.ts";
 
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;
 const LOT = 1e4;
@@ -85,9 +86,12 @@ describe.each([
     if (when === "last") cancelOwn(rig);
     expect([settle(rig).held(), ownOrders(rig).length, rig.alerts]).toEqual([999, 1, ["positionRemains"]]);
 
-    const [{ detail }] = rig.crash().start().run(5).desk.monitor.alerts.active;
+    const [alert] = rig.crash().start().run(5).desk.monitor.alerts.active;
+    const { detail, command } = alert;
     expect(detail).toContain(`the position and its ${exit} remain, and the ${exit} would sell other coins`);
-    const [, symbol, of, price] = /tradeswarm give-up (\S+) --of (\S+) --price (3000.00)$/.exec(detail) ?? [];
+    const [, symbol, of, price] = /tradeswarm give-up (\S+) --of (\S+) --price (3000.00)$/.exec(command ?? "") ?? [];
+    const told = alertMessage("d", { atNs: 0, state: "firing", alert, to: { kind: "log" } }, new Date(0), "desks/d");
+    expect(alertLine(told)).toContain(`without selling: ${command} --desk desks/d `);
     const fills = rig.account.fills.length;
     settle(rig.hand(giveUpOperation(rig.desk, { symbol, of, price })))
       .move(296_000)

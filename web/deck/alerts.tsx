@@ -6,6 +6,8 @@ import { ALERT_KINDS, type AlertName } from "../../src/desk/monitor/alert-kinds.
 import { Empty, Panel } from "../parts/panel.tsx";
 import type { AlertView, DeskView, MarkRow, Moment } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
+import { alertDetail } from "../../src/desk/model/block-kinds.ts";
+import { commandText } from "../shell/desk-banners.tsx";
 
 const MARKS_SHOWN = 30;
 const MEANINGS = new Map<string, string>(ALERT_KINDS.map(({ name, meaning }) => [name, meaning]));
@@ -53,7 +55,8 @@ export function lastingMarks(marks: readonly MarkRow[]): MarkRow[] {
 }
 
 export function AlertsPanel(): ReactNode {
-  const { run, now, desk, history, status, go } = useFlight();
+  const flight = useFlight();
+  const { run, now, desk, history, status, go } = flight;
   const isPhone = useIsPhone();
   const alerts = activeAlerts(now, desk);
   const lasting = lastingMarks(history.marks);
@@ -82,14 +85,15 @@ export function AlertsPanel(): ReactNode {
       {alerts.length + lasting.length + ended.length === 0 && (
         <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>
       )}
-      {alerts.map(({ alert, severity, subject, detail, sinceNs, isFading }, index) => (
+      {alerts.map(({ alert, severity, subject, detail, command, sinceNs, isFading }, index) => (
         <div className="entry" key={index}>
           <b className={isFading === true ? undefined : severity}>
             {isFading === true && "Just over · "}
             {alertText(alert, subject)}
           </b>
           <p className="muted">
-            {labelText(severity)} since {clockText(run, sinceNs)}: {detail}
+            {labelText(severity)} since {clockText(run, sinceNs)}:{" "}
+            {alertDetail({ detail, command: command && commandText(flight, command) })}
           </p>
           {MEANINGS.has(alert) && <small>{MEANINGS.get(alert)}</small>}
         </div>

@@ -1,4 +1,4 @@
-import { blockText } from "../../desk/model/block-kinds.ts";
+import { blockText, alertDetail } from "../../desk/model/block-kinds.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
@@ -30,7 +30,7 @@ export function chatStatus(status: DeskStatus, desk: string): string[] {
     ),
     ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(Number(each.profit))}; ${memberStateText(each)}`)),
     ...firstOf(blocks.map((block) => blockText(block, desk))),
-    ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
+    ...firstOf(lasting.map((each) => `${each.severity}: ${each.alert}, ${each.subject}: ${alertDetail(each, desk)}`)),
   ];
 }
 

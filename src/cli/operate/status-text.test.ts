@@ -39,10 +39,18 @@ test("a desk's status shows active strategies, the sources of its profit, and un
   expect(text).toMatch(/\n +making +shadow: requested +/);
   expect(text).toMatch(/strategy +state +P&L +unrealized +fees +fills +denied\n +making /);
   expect(text).toMatch(/making would have made -?[\d,]+\.\d\d USD in shadow/);
-  expect(text).toContain("fill 1 waits for tradeswarm claim: sell 1,200 ACME at 1000.50, XSIM (unknownOrder)");
+  expect(text).toContain(
+    "fill 1 has no owner: sell 1,200 ACME at 1000.50, XSIM (unknownOrder). Assign it: tradeswarm claim 1 --agent NAME",
+  );
   expect(text).toContain("and 2 more");
   // What is wrong stands above everything else.
-  expect(text.indexOf("fill 1 waits")).toBeLessThan(text.indexOf("P&L"));
+  expect(text.indexOf("fill 1 has no owner")).toBeLessThan(text.indexOf("P&L"));
+
+  const command = "tradeswarm reconcile --accept";
+  desk.monitor.alerts.raise({ name: "shareSplit", subject: "ACME", detail: "book it", command }, world.kernel.nowNs);
+  const named = statusText(statusOf(desk, { life: 1, nowNs: world.kernel.nowNs, sessions: [] }), "desks/a");
+  expect(named).toContain(`book it: ${command} --desk desks/a `);
+  expect(named).toContain("tradeswarm claim 1 --agent NAME --desk desks/a");
 });
 
 test("a strategy in shadow holds back only itself, and a desk's last table shows the kills that outlast it", () => {

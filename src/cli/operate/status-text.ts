@@ -1,7 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
-import { blockText, withDesk } from "../../desk/model/block-kinds.ts";
+import { blockText, withDesk, alertDetail } from "../../desk/model/block-kinds.ts";
 import { modelLines } from "../../runs/report/decision-rows.ts";
 import { feedRows } from "../../runs/report/feed-rows.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
@@ -58,8 +58,8 @@ export function statusText(status: DeskStatus, desk?: string): string {
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...blockLines(blocks, desk),
     ...kills.map((kill) => `  ${styled("red", killText({ ...kill, name: namesOfAgent(status, kill.name).title }))}`),
-    ...strayFillLines(status),
-    ...alertLines(status),
+    ...strayFillLines(status, desk),
+    ...alertLines(status, desk),
     ...(status.chatProblems ?? []).map((problem) => `  ${styled("yellow", `warning: ${problem}`)}`),
     ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see ${commandFor(desk, "reconcile")}`)}`),
     ...modelLines(status).map((line) => `  ${line}`),
@@ -129,12 +129,12 @@ export function blockLines(blocks: readonly Block[], desk: string | undefined): 
 }
 
 /** Alerts that last. */
-function alertLines({ alerts }: DeskStatus): readonly string[] {
+function alertLines({ alerts }: DeskStatus, desk: string | undefined): readonly string[] {
   return alerts
     .filter(({ endedNs }) => endedNs === null)
-    .map(({ severity, alert, subject, detail, runbook, isFading }) => {
+    .map(({ severity, alert, subject, runbook, isFading, ...found }) => {
       if (isFading === true) return styled("dim", `  just over: ${alert}, ${subject}`);
-      const text = `  ${severity}: ${alert}, ${subject}: ${detail}`;
+      const text = `  ${severity}: ${alert}, ${subject}: ${alertDetail(found, desk)}`;
       return `${styled(severity === "critical" ? "red" : "yellow", text)}  ${styled("dim", runbook)}`;
     });
 }
@@ -161,10 +161,10 @@ export function killText({ grade, scope, name, by, gone, pending, unknown, open 
 }
 
 /** Fills that match no order, with the numbers by which they are claimed. */
-function strayFillLines({ strayFills }: DeskStatus): readonly string[] {
+function strayFillLines({ strayFills }: DeskStatus, desk: string | undefined): readonly string[] {
   const lines = strayFills.slice(0, IDS_SHOWN).map(({ number, reason, side, lots, symbol, price, venue }) => {
     const fill = `${side} ${grouped(String(lots))} ${symbol} at ${price}, ${venue}`;
-    return `  ${styled("red", `fill ${number} waits for tradeswarm claim: ${fill} (${reason})`)}`;
+    return `  ${styled("red", `fill ${number} has no owner: ${fill} (${reason}). Assign it: ${commandFor(desk, `claim ${number} --agent NAME`)}`)}`;
   });
   const more = strayFills.length - lines.length;
   return more > 0 ? [...lines, `  and ${more} more`] : lines;

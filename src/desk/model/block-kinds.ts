@@ -359,3 +359,11 @@ export function blockText({ subject, cause, detail, end, command }: Block, desk?
 export function withDesk(command: string, desk: string | undefined): string {
   return desk === undefined ? command : `${command} --desk ${shellQuoted(desk)}`;
 }
+
+/** What an alert has found, and its command if it has one. @param desk the desk's folder */
+export function alertDetail(
+  { detail, command }: { detail: string; command?: string | undefined },
+  desk?: string,
+): string {
+  return command === undefined ? detail : `${detail}: ${withDesk(command, desk)}`;
+}

@@ -18,6 +18,8 @@ export interface Alert extends About {
   readonly subject: string;
   /** The latest finding. */
   readonly detail: string;
+  /** What a person can run about it, without `--desk`. The detail leads up to it: see `alertDetail`. */
+  readonly command?: string | undefined;
   readonly sinceNs: Nanos;
   /** How often its cause came. */
   readonly count: number;
@@ -41,6 +43,7 @@ export interface AlertCause extends About {
   readonly name: AlertName;
   readonly subject: string;
   readonly detail: string;
+  readonly command?: string;
   /** Returns whether the cause is gone; omitted for one-off events. */
   readonly isOver?: () => boolean;
   /** How long the cause must stay away; 0 if it is ended explicitly. */
@@ -83,14 +86,14 @@ export class AlertBook {
   }
 
   raise(cause: AlertCause, nowNs: Nanos): void {
-    const { name, subject, detail, isOver, settleNs = SETTLE_NS, isInShadow = false } = cause;
+    const { name, subject, detail, command, isOver, settleNs = SETTLE_NS, isInShadow = false } = cause;
     const key = `${name} ${subject}`;
     const known = this.#active.get(key);
     const clearedNs = isOver === undefined ? nowNs : undefined;
     if (known !== undefined) {
       // A lasting cause is found at each check, but counts once.
       if (known.clearedNs !== undefined) known.count++;
-      Object.assign(known, { detail, clearedNs, isOver });
+      Object.assign(known, { detail, command, clearedNs, isOver });
       known.isInShadow &&= isInShadow;
       return;
     }
@@ -100,7 +103,7 @@ export class AlertBook {
     }
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
     const kind = alertKind(name);
-    const begun = { kind, subject, ...aboutOf(cause), detail, sinceNs: nowNs, count: 1, endedNs: undefined };
+    const begun = { kind, subject, ...aboutOf(cause), detail, command, sinceNs: nowNs, count: 1, endedNs: undefined };
     this.#active.set(key, { ...begun, clearedNs, isOver, settleNs, ...(isInShadow && { isInShadow }) });
   }
 

@@ -239,8 +239,13 @@ export class DeskMonitor implements DeskObserver {
   #onStrayFill(isRefused: boolean): void {
     const { quarantine } = this.#dependencies.path.portfolio;
     if (!isRefused) {
-      const detail = `fills without an owner: ${quarantine.count}; assign them with tradeswarm claim`;
-      this.#raise({ name: "fillQuarantined", subject: "portfolio", detail, isOver: () => quarantine.count === 0 });
+      this.#raise({
+        name: "fillQuarantined",
+        subject: "portfolio",
+        detail: `fills without an owner: ${quarantine.count}. The status lists them, each with the command that assigns it`,
+        command: "tradeswarm status",
+        isOver: () => quarantine.count === 0,
+      });
       return;
     }
     const isOver = (): boolean => !quarantine.isFull;

@@ -149,8 +149,8 @@ export class SalesByHand implements DeskObserver, DurableStage {
       ...aboutPosition(desk, agent, market),
       detail:
         `its ${exit} was canceled and ${qtyText(desk, market, sale.lots)} were sold without the desk, but the position and its ${exit} remain, ` +
-        `and the ${exit} would sell other coins of the account. If you meant to sell coins of your own, nothing needs doing. If the sale was meant to close the position, this takes it off the desk without selling: ` +
-        `tradeswarm give-up ${name} --of ${desk.roster.agents[agent]} --price ${price}`,
+        `and the ${exit} would sell other coins of the account. If you meant to sell coins of your own, nothing needs doing. If the sale was meant to close the position, this takes it off the desk without selling`,
+      command: `tradeswarm give-up ${name} --of ${desk.roster.agents[agent]} --price ${price}`,
       isOver: () => this.#disturbed.get(keyOf(position))?.sale === undefined,
       settleNs: 0,
     });

@@ -154,7 +154,8 @@ export class SplitGuard implements DeskObserver {
     this.#host.raise({
       name: "shareSplit",
       ...aboutMarket(this.#desk, market),
-      detail: `the account has gone ${shares} without a fill, and the price the other way, as in ${splitText(ratio)}. Stops and all other orders there wait. If it is a split, run tradeswarm reconcile --accept`,
+      detail: `the account has gone ${shares} without a fill, and the price the other way, as in ${splitText(ratio)}. Stops and all other orders there wait. If it is a split, book it`,
+      command: "tradeswarm reconcile --accept",
       isOver: () => !desk.splits.has(market),
       settleNs: 0,
     });

@@ -2,6 +2,7 @@ import { ALERT_KINDS } from "../../desk/monitor/alert-kinds.ts";
 import type { Notification } from "../../desk/monitor/escalation.ts";
 import { withoutKnownSecrets } from "../../store/keys/find-secrets.ts";
 import { type About, aboutOf } from "../../desk/model/agent-names.ts";
+import { alertDetail, withDesk } from "../../desk/model/block-kinds.ts";
 
 /** An alert as a webhook or a command gets it. */
 export interface AlertMessage extends About {
@@ -17,6 +18,8 @@ export interface AlertMessage extends About {
   /** What it is about, and what was found last. */
   readonly subject: string;
   readonly detail: string;
+  /** The command at the end of the detail, if there is one. */
+  readonly command?: string;
   /** How often its cause came. */
   readonly count: number;
   /** In seconds of the desk's time. */
@@ -26,8 +29,14 @@ export interface AlertMessage extends About {
   readonly runbook: string;
 }
 
-export function alertMessage(desk: string, { atNs, state, alert }: Notification, toldAt: Date): AlertMessage {
-  const { kind, subject, detail, count, sinceNs } = alert;
+/** @param folder the desk's, for a command in the detail */
+export function alertMessage(
+  desk: string,
+  { atNs, state, alert }: Notification,
+  toldAt: Date,
+  folder?: string,
+): AlertMessage {
+  const { kind, subject, count, sinceNs } = alert;
   const { name, severity, runbook } = kind;
   return {
     key: `${desk} ${name} ${subject}`,
@@ -38,7 +47,8 @@ export function alertMessage(desk: string, { atNs, state, alert }: Notification,
     severity,
     subject,
     ...aboutOf(alert),
-    detail: withoutKnownSecrets(detail),
+    detail: withoutKnownSecrets(alertDetail(alert, folder)),
+    ...(alert.command !== undefined && { command: withDesk(alert.command, folder) }),
     count,
     sinceSeconds: sinceNs / 1e9,
     atSeconds: atNs / 1e9,
@@ -47,11 +57,23 @@ export function alertMessage(desk: string, { atNs, state, alert }: Notification,
 }
 
 /** The same as a line for people, with what the alert means. */
-export function alertLine({ desk, state, alert, severity, subject, detail, count, runbook }: AlertMessage): string {
+export function alertLine({
+  desk,
+  state,
+  alert,
+  severity,
+  subject,
+  detail,
+  command,
+  count,
+  runbook,
+}: AlertMessage): string {
   // The first line told only the first move of a balance.
   const total = alert === "balanceMoved" && count > 1 ? `: in ${count} moves, ${detail}` : "";
   const meaning = ALERT_KINDS.find(({ name }) => name === alert)?.meaning ?? "";
-  const what = state === "resolved" ? `is over${total}` : `${detail.replace(/\.$/, "")}. ${meaning} See ${runbook}`;
+  // A full stop after a command would be copied with it.
+  const found = command === undefined ? `${detail.replace(/\.$/, "")}.` : `${detail} –`;
+  const what = state === "resolved" ? `is over${total}` : `${found} ${meaning} See ${runbook}`;
   return `${severity}: ${alert}, ${desk}, ${subject}: ${what}`;
 }
 

@@ -21,6 +21,8 @@ export interface AlertSenderOptions {
   /** Shows a line to people. */
   readonly log: (line: string, fields?: object) => void;
   readonly onOutcome: (channel: AlertChannel["kind"], outcome: AlertOutcome) => void;
+  /** The folder of the desk whose alerts it sends, for the commands in them. */
+  readonly folder?: string | undefined;
   readonly firstPauseMs?: number;
   /** How long messages that wait at the end still have. */
   readonly closingMs?: number;
@@ -55,7 +57,7 @@ export class AlertSender {
 
   /** @param onDelivered is called for chats only */
   send(desk: string, notification: Notification, onDelivered?: () => void): void {
-    const message = alertMessage(desk, notification, new Date());
+    const message = alertMessage(desk, notification, new Date(), this.#options.folder);
     const { to } = notification;
     if (to.kind === "log") {
       this.#options.log(alertLine(message), message);

@@ -77,7 +77,7 @@ export class DeskBus {
 
   get status(): BusStatus {
     const { otherwise, outageMax } = this.#limits;
-    const when = otherwise === "trade" ? "" : ` after ${formatDuration(outageMax)}, until tradeswarm resume`;
+    const when = otherwise === "trade" ? "" : ` after ${formatDuration(outageMax)}, until you resume it`;
     const { problems, skipped } = this.member;
     return { ...problems, inOutage: `the desk ${CONDUCT[otherwise]}${when}`, ...(skipped > 0 && { skipped }) };
   }

@@ -6,6 +6,7 @@ import { errorText, UserError } from "../../core/errors.ts";
 import { regularFile } from "../../runs/kinds/run-files.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { type DeskFolder, replaceFile } from "../desk/desk-folder.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 
 export const CODE_FILES = {
   /** What the desk has last traded. */
@@ -51,7 +52,7 @@ export function readCode(folder: DeskFolder, which: CodeFile): CodeRecord | unde
   } catch (error) {
     const cause = error instanceof z.ZodError ? "it is not in a format of this version" : errorText(error);
     throw new UserError(
-      `${path}, the desk's copy of its code, cannot be read: ${cause}. tradeswarm adopt takes a new one from your files`,
+      `${path}, the desk's copy of its code, cannot be read: ${cause}. Take a new one from your files: ${withDesk("tradeswarm adopt", folder.path)}`,
     );
   }
 }

@@ -4,7 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
 import { UNCONFIRMED } from "../../desk/contingent/resting-stops.ts";
 import type { Ingest } from "../../desk/ingest/ingest.ts";
-import { blockText } from "../../desk/model/block-kinds.ts";
+import { blockText, withDesk } from "../../desk/model/block-kinds.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
@@ -57,7 +57,8 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
   const latch = new KillLatch(folder);
   const keeper = new LatchKeeper(latch, standalone.desk, operate);
   const unreadable = latch.problem;
-  if (unreadable !== undefined) log(`${unreadable}; everything is halted until tradeswarm resume`);
+  if (unreadable !== undefined)
+    log(`${unreadable}; everything is halted until ${withDesk("tradeswarm resume", folder.path)}`);
   keeper.begin();
   const isPaper = exchangeModeOf(folder) === "paper";
   const status = (): DeskStatus => {

@@ -39,6 +39,7 @@ import { DeskFolder } from "./desk-folder.ts";
 import { migrateFolder } from "./migrate-folder.ts";
 import { hasLostFolder, ownFolder, refuseIfDisowned } from "./folder-owner.ts";
 import { endError, FINER_GRID, HANDED_OVER, LAPSED, LOSSES, OVERSLEPT, REPLACED } from "./desk-ends.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 
 export interface DeskProcessOptions {
   readonly scenario: Scenario;
@@ -268,7 +269,7 @@ export class DeskProcess {
       // Scripts wait for the first line.
       log(`${name} trades, epoch ${epoch}`);
       if (options.latch?.haltsEverything === true)
-        log(`but ${name} is halted: no entry leaves until tradeswarm resume`);
+        log(`but ${name} is halted: no entry leaves until ${withDesk("tradeswarm resume", folder.path)}`);
       return process;
     } finally {
       if (process === undefined) {

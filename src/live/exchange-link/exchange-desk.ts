@@ -46,6 +46,7 @@ import { LineOutlet } from "./line-outlet.ts";
 import { RightToSend } from "./right-to-send.ts";
 import { StartObjections } from "./start-objections.ts";
 import { withLastListings } from "./last-listings.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -127,7 +128,7 @@ export class ExchangeDesk implements DeskVenues {
         log(`the paper account in ${folder.path} ends here; its journal is kept beside the new one`);
       if (takesOver)
         log(
-          `${name} is taken over, and halted until tradeswarm resume: ${bound.opened === undefined ? WITHOUT_JOURNAL : "its agents keep their positions and stops"}`,
+          `${name} is taken over: ${bound.opened === undefined ? WITHOUT_JOURNAL : "its agents keep their positions and stops"}. It is halted until ${withDesk("tradeswarm resume", folder.path)}`,
         );
       const listed = listedScenario(options.scenario, {
         filters: accounts.map(({ facts }) => facts.instruments),
@@ -244,6 +245,7 @@ export class ExchangeDesk implements DeskVenues {
       const line = new ExchangeLine({
         account: this.#accounts[venue],
         desk: name,
+        folder: this.#options.folder.path,
         listing: standalone.desk.options.listing,
         venue,
         originMs: this.#originUnixMs,

@@ -29,6 +29,7 @@ import { reportsByProvider } from "./provider-reports.ts";
 import { quoteSafeguardsText } from "./quote-safeguards.ts";
 import { DELISTED } from "../../connectors/delistings.ts";
 import { fundingStepMs } from "../../connectors/funding-times.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 
 const RECONNECT_MS = 200;
 const RECONNECT_MS_MAX = 10_000;
@@ -49,6 +50,8 @@ const NOT_CONNECTED = { reason: "notConnected", isRetryable: true, isOrdinary: t
 export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters"> {
   readonly account: CheckedAccount;
   readonly driver: FollowedMarketOptions["driver"];
+  /** The desk's, for the commands in messages. */
+  readonly folder?: string;
   readonly cancelsOnDisconnect: boolean;
   /** Whether a person has taken the account over, with whatever has happened there. */
   readonly takesOver?: boolean | undefined;
@@ -209,7 +212,7 @@ export class ExchangeLine {
       (error: unknown) => report("the last cancel failed", error),
     );
     this.#isCleared = (await Promise.race([canceled, pause(LAST_CANCEL_MS)])) === "canceled" && !this.#orders.mayArrive;
-    if (!this.#isCleared) this.#log("orders may still rest: run tradeswarm kill");
+    if (!this.#isCleared) this.#log(`orders may still rest: run ${withDesk("tradeswarm kill", this.#options.folder)}`);
   }
 
   /** After the end: disarms the dead-man switch, unless orders are left for it to cancel. */

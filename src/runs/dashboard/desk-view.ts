@@ -91,12 +91,13 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
       };
     }),
     ...(blocks.length > 0 && { blocks }),
-    alerts: Array.from(monitor.alerts.active, ({ kind, subject, detail, sinceNs, ...about }) => ({
+    alerts: Array.from(monitor.alerts.active, ({ kind, subject, detail, command, sinceNs, ...about }) => ({
       alert: kind.name,
       severity: kind.severity,
       subject,
       ...aboutOf(about),
       detail,
+      ...(command !== undefined && { command }),
       // A kill outlasts a restart, and its alert is raised anew.
       sinceNs: killOfAlert(desk, { kind, subject })?.atNs ?? sinceNs,
       ...(monitor.alerts.isFading(kind.name, subject) && { isFading: true }),

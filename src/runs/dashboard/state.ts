@@ -328,6 +328,8 @@ export interface AlertView extends About {
   readonly severity: string;
   readonly subject: string;
   readonly detail: string;
+  /** See `Alert.command`. */
+  readonly command?: string;
   readonly sinceNs: number;
   /** Set while its cause is gone, and it lasts only in case that comes back. */
   readonly isFading?: boolean;

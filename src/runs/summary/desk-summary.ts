@@ -74,6 +74,8 @@ export interface DeskAlertSummary extends About {
   readonly severity: string;
   readonly subject: string;
   readonly detail: string;
+  /** See `Alert.command`. */
+  readonly command?: string;
   readonly sinceNs: number;
   /** Null where it lasted to the end. */
   readonly endedNs: number | null;
@@ -178,7 +180,27 @@ export function summarizeDesk(
   };
 }
 
-function summarizeAlert({ kind, subject, detail, sinceNs, endedNs, count, ...about }: Alert): DeskAlertSummary {
+function summarizeAlert({
+  kind,
+  subject,
+  detail,
+  command,
+  sinceNs,
+  endedNs,
+  count,
+  ...about
+}: Alert): DeskAlertSummary {
   const { name: alert, severity, runbook } = kind;
-  return { alert, severity, subject, ...aboutOf(about), detail, sinceNs, endedNs: endedNs ?? null, count, runbook };
+  return {
+    alert,
+    severity,
+    subject,
+    ...aboutOf(about),
+    detail,
+    ...(command !== undefined && { command }),
+    sinceNs,
+    endedNs: endedNs ?? null,
+    count,
+    runbook,
+  };
 }
