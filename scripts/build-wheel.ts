@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, matchesGlob, relative, resolve } from "node:path";
-import { pythonCommand } from "../src/runs/python/python-process.ts";
+import { pythonCommand } from "../src/loading/python/python-process.ts";
 import { PACKAGE_ROOT, WHEEL_FOLDER } from "../src/store/installation.ts";
 
 // Builds a Python wheel that carries the engine, from dist/ and the installed dependencies.

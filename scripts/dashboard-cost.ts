@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { assert } from "../src/core/assert.ts";
-import { estimate } from "../src/runs/performance/statistics/estimate.ts";
+import { estimate } from "../src/results/performance/statistics/estimate.ts";
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 
 const HELPERS_STARTED_MS = 50;

@@ -16,7 +16,7 @@ export const DETERMINISTIC_FOLDERS: readonly string[] = [
   "consensus",
   "desk",
   "agents",
-  "trading",
+  "desk-host",
   "connectors/remote",
   "venues/simulated",
   "world",
@@ -24,10 +24,14 @@ export const DETERMINISTIC_FOLDERS: readonly string[] = [
 
 /**
  * Relative to `src/`. The drivers wait for real time, so they and their port are asynchronous; the clock itself is read
- * in system-clock.ts. A time zone's rules are copied into a scenario before its run.
+ * in system-clock.ts. A time zone's rules are copied into a scenario before its run. Calendars and figures as text serve
+ * data files and results.
  * No file in which an event is handled is excused.
  */
 export const NOT_DETERMINISTIC_FILES: readonly string[] = [
+  "core/calendar.ts",
+  "core/figure-text.ts",
+  "core/grouped.ts",
   "kernel/clock.ts",
   "kernel/drive.ts",
   "kernel/driver.ts",

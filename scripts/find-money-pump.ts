@@ -3,12 +3,12 @@
 import type { Agent, AgentFactory, Quote } from "../src/agents/port.ts";
 import { sum } from "../src/core/statistics/descriptive.ts";
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../src/core/units.ts";
-import { estimate } from "../src/runs/performance/statistics/estimate.ts";
+import { estimate } from "../src/results/performance/statistics/estimate.ts";
 import { flyRule, type PanelMarket } from "../src/lab/twin/panel/fly-rule.ts";
 import { every } from "../src/lab/twin/panel/rules.ts";
 import { recordedMarket } from "../src/lab/twin/panel/run-panel.ts";
 import { crossEntropy, TRAINING_SEEDS } from "../src/learning/cross-entropy.ts";
-import { readScenarioFile } from "../src/runs/inputs/read-scenario.ts";
+import { readScenarioFile } from "../src/loading/inputs/read-scenario.ts";
 import { readDataset } from "../src/store/columnar/recording-reader.ts";
 
 const STEP_SECONDS = 0.2;

@@ -1,4 +1,4 @@
-import { renderColumns } from "../src/runs/events/columns.ts";
+import { renderColumns } from "../src/results/events/columns.ts";
 import { renderEntryKindTable } from "../src/store/journal/entry-kind.ts";
 import { renderAgentEvents } from "./agent-docs.ts";
 import { renderCities } from "./city-docs.ts";

@@ -14,7 +14,7 @@ export const LAYERS: readonly Layer[] = [
     level: 0,
     folder: "core",
     holds:
-      "units, decimals, times, portable mathematics, seeded random streams, hashing, a ring buffer, `assert`, errors",
+      "units, decimals, times, calendars, figures as text, portable mathematics, seeded random streams, hashing, a ring buffer, `assert`, errors",
   },
   {
     level: 1,
@@ -59,11 +59,11 @@ export const LAYERS: readonly Layer[] = [
   {
     level: 5,
     folder: "agents",
-    holds: "the agent port and its guard, the strategy layer, built-in agents, the AI trader, swarms",
+    holds: "the agent port and its guard, the strategy layer, built-in agents, the AI trader, peers",
   },
   {
     level: 6,
-    folder: "trading",
+    folder: "desk-host",
     holds: "a desk in a run: its stages, the agents that it hosts, and the adapter that venues implement",
   },
   {
@@ -82,19 +82,33 @@ export const LAYERS: readonly Layer[] = [
     folder: "world",
     holds: "the composition of a run from a scenario file: venues, population, network, faults, desks",
   },
-  { level: 10, folder: "runs", holds: "recording, replay, forks, summary, report and compliance log of a run" },
-  { level: 11, folder: "data", holds: "market data files and the user's own series: reading, checking, downloading" },
-  { level: 12, folder: "backtest", holds: "backtests and their fill models, sweeps, luck, stress on candles, parity" },
-  { level: 13, folder: "lab", holds: "fitting twins, training, research, contests, studies, workers behind a queue" },
-  { level: 13, folder: "exchange", holds: "the local exchange's server: REST, streams and FIX" },
   {
-    level: 14,
+    level: 10,
+    folder: "loading",
+    holds: "reading scenarios and users' code, keeping that code, Python's process, the watchdog",
+  },
+  { level: 11, folder: "data", holds: "market data files and the user's own series: reading, checking, downloading" },
+  {
+    level: 11,
+    folder: "results",
+    holds: "a run's events, and the figures, summary, report and files that come from them",
+  },
+  {
+    level: 12,
+    folder: "runs",
+    holds: "recording, replay and forks; a desk's tapes; the compliance log; what the dashboard shows",
+  },
+  { level: 13, folder: "backtest", holds: "backtests and their fill models, sweeps, luck, stress on candles, parity" },
+  { level: 14, folder: "lab", holds: "fitting twins, training, research, contests, studies, workers behind a queue" },
+  { level: 14, folder: "exchange", holds: "the local exchange's server: REST, streams and FIX" },
+  {
+    level: 15,
     folder: "live",
     holds: "desks, markets and watchers as processes; the link to an exchange, paper accounts, notifications, MCP",
   },
-  { level: 15, folder: "dashboard", holds: "the dashboard's server, and the playback of runs" },
-  { level: 16, folder: "cli", holds: "the commands, one folder for each task" },
-  { level: 17, folder: "api", holds: "what the package exports, one file per module" },
+  { level: 16, folder: "dashboard", holds: "the dashboard's server, and the playback of runs" },
+  { level: 17, folder: "cli", holds: "the commands, one folder for each task" },
+  { level: 18, folder: "api", holds: "what the package exports, one file per module" },
 ];
 
 /**

@@ -2,7 +2,7 @@
 import { parseArgs } from "node:util";
 import { backtest } from "../src/api/lab.ts";
 import { loadData } from "../src/backtest/inputs/backtest-data.ts";
-import { returnsOf } from "../src/runs/performance/statistics/returns.ts";
+import { returnsOf } from "../src/results/performance/statistics/returns.ts";
 import { FAMILIES } from "../test/histories/families.ts";
 import { marketOf, NOISES, shuffled } from "../test/histories/markets.ts";
 

@@ -10,7 +10,7 @@ import { runTrial } from "../src/lab/research/run-trial.ts";
 import { Search } from "../src/lab/research/search.ts";
 import { standInProposal } from "../src/lab/research/stand-in.ts";
 import { bestOf } from "../src/lab/research/verdict.ts";
-import { percentText } from "../src/runs/performance/figure-text.ts";
+import { percentText } from "../src/core/figure-text.ts";
 import { madeUpMarket } from "../src/testing/made-up-market.ts";
 import type { MarketRecipe } from "../src/testing/made-up-market.ts";
 

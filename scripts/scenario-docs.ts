@@ -1,4 +1,4 @@
-import { grouped } from "../src/runs/summary/grouped.ts";
+import { grouped } from "../src/core/grouped.ts";
 import { scenarioJsonSchema } from "../src/world/scenario/json-schema.ts";
 
 /** The part of a JSON Schema that the reference shows. */

@@ -1,8 +1,8 @@
 // Runs each strategy in each market, and writes the table of docs/reference/built-in-strategies.md: `npm run table:strategies`.
 import { readFileSync, writeFileSync } from "node:fs";
-import { estimate, sideOf } from "../src/runs/performance/statistics/estimate.ts";
+import { estimate, sideOf } from "../src/results/performance/statistics/estimate.ts";
 import { flyScenario } from "../src/lab/study/fly-scenario.ts";
-import { summarize } from "../src/runs/summary/summary.ts";
+import { summarize } from "../src/results/summary/summary.ts";
 import type { Trial } from "../src/testing/strategy-markets.ts";
 import { STRATEGY_MARKETS, strategyScenario } from "../src/testing/strategy-markets.ts";
 import { STRATEGY_KINDS } from "../src/world/strategy-kinds.ts";

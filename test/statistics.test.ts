@@ -4,31 +4,31 @@ import { expect, test } from "vitest";
 
 import { DAY_MS } from "../src/core/bar-interval.ts";
 import { deviation } from "../src/core/statistics/descriptive.ts";
-import { resultsByPeriod } from "../src/runs/performance/breakdown.ts";
-import { resultsOf } from "../src/runs/performance/results.ts";
-import { bootstrapSharpe } from "../src/runs/performance/statistics/bootstrap.ts";
-import { circularShiftTest } from "../src/runs/performance/statistics/circular-shift.ts";
-import { deflatedSharpe, expectedBestSharpe } from "../src/runs/performance/statistics/deflated-sharpe.ts";
-import { expectancyRatio } from "../src/runs/performance/statistics/expectancy.ts";
-import { expectedShortfall } from "../src/runs/performance/statistics/expected-shortfall.ts";
-import { exposure } from "../src/runs/performance/statistics/exposure.ts";
-import { excessKurtosis } from "../src/runs/performance/statistics/kurtosis.ts";
-import { blockSums, overfittingProbability } from "../src/runs/performance/statistics/overfitting.ts";
+import { resultsByPeriod } from "../src/results/performance/breakdown.ts";
+import { resultsOf } from "../src/results/performance/results.ts";
+import { bootstrapSharpe } from "../src/results/performance/statistics/bootstrap.ts";
+import { circularShiftTest } from "../src/results/performance/statistics/circular-shift.ts";
+import { deflatedSharpe, expectedBestSharpe } from "../src/results/performance/statistics/deflated-sharpe.ts";
+import { expectancyRatio } from "../src/results/performance/statistics/expectancy.ts";
+import { expectedShortfall } from "../src/results/performance/statistics/expected-shortfall.ts";
+import { exposure } from "../src/results/performance/statistics/exposure.ts";
+import { excessKurtosis } from "../src/results/performance/statistics/kurtosis.ts";
+import { blockSums, overfittingProbability } from "../src/results/performance/statistics/overfitting.ts";
 import {
   estimateSharpe,
   periodsNeeded,
   probabilisticSharpe,
-} from "../src/runs/performance/statistics/probabilistic-sharpe.ts";
-import { profitFactor } from "../src/runs/performance/statistics/profit-factor.ts";
-import { returnsOf } from "../src/runs/performance/statistics/returns.ts";
-import { sharpe } from "../src/runs/performance/statistics/sharpe.ts";
-import { skew } from "../src/runs/performance/statistics/skew.ts";
-import { sortino } from "../src/runs/performance/statistics/sortino.ts";
-import { tailRatio } from "../src/runs/performance/statistics/tail-ratio.ts";
-import { turnover } from "../src/runs/performance/statistics/turnover.ts";
-import { valueAtRisk } from "../src/runs/performance/statistics/value-at-risk.ts";
-import { volatility } from "../src/runs/performance/statistics/volatility.ts";
-import type { TrackRecord } from "../src/runs/performance/track-record.ts";
+} from "../src/results/performance/statistics/probabilistic-sharpe.ts";
+import { profitFactor } from "../src/results/performance/statistics/profit-factor.ts";
+import { returnsOf } from "../src/results/performance/statistics/returns.ts";
+import { sharpe } from "../src/results/performance/statistics/sharpe.ts";
+import { skew } from "../src/results/performance/statistics/skew.ts";
+import { sortino } from "../src/results/performance/statistics/sortino.ts";
+import { tailRatio } from "../src/results/performance/statistics/tail-ratio.ts";
+import { turnover } from "../src/results/performance/statistics/turnover.ts";
+import { valueAtRisk } from "../src/results/performance/statistics/value-at-risk.ts";
+import { volatility } from "../src/results/performance/statistics/volatility.ts";
+import type { TrackRecord } from "../src/results/performance/track-record.ts";
 import { dailyRecord, fillOn, fillsFor, START_MS } from "../src/testing/track-records.ts";
 import { describeWithRecording } from "./recordings.ts";
 

@@ -1,5 +1,5 @@
 import type { Money, RunInfo, ScopeName } from "../src/runs/dashboard/state.ts";
-import { grouped } from "../src/runs/summary/grouped.ts";
+import { grouped } from "../src/core/grouped.ts";
 import { decimalGrid, formatOnGrid } from "../src/core/decimal.ts";
 import { agentText, symbolOfAgent } from "./member-names.ts";
 

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { openBars } from "../../src/data/bars.ts";
-import { performanceOf } from "../../src/runs/performance/performance.ts";
+import { performanceOf } from "../../src/results/performance/performance.ts";
 import { cpuSecondsOf } from "../event-queue.ts";
 import type { BenchRow } from "../row.ts";
 import { writeCandles } from "./candles.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HOUR_MS } from "../../src/data/time/bar-time.ts";
-import type { Performance } from "../../src/runs/performance/performance.ts";
+import type { Performance } from "../../src/results/performance/performance.ts";
 import { type BenchRow, median, spreadOf } from "../row.ts";
 import { writeCandles, writeFunding, writeScores, writeShares, writeUniverse } from "./candles.ts";
 import { CHECKOUT, type Cost, costOf } from "./command-cost.ts";

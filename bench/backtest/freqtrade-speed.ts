@@ -2,7 +2,7 @@ import { ok } from "node:assert";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Performance } from "../../src/runs/performance/performance.ts";
+import type { Performance } from "../../src/results/performance/performance.ts";
 import { type BenchRow, median, spreadOf } from "../row.ts";
 import { writeCandles } from "./candles.ts";
 import { CHECKOUT, costOf, timed } from "./command-cost.ts";

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { MONTH_MS } from "../../src/core/bar-interval.ts";
 import { openBars } from "../../src/data/bars.ts";
-import { loadFreshAgent, loadSwarm } from "../../src/runs/inputs/agent-modules.ts";
-import { type Rebalancing, swarmOfFiles } from "../../src/runs/inputs/swarm-file.ts";
+import { loadFreshAgent, loadSwarm } from "../../src/loading/inputs/agent-modules.ts";
+import { type Rebalancing, swarmOfFiles } from "../../src/loading/inputs/swarm-file.ts";
 import { cpuSecondsOf } from "../event-queue.ts";
 import { type BenchRow, median } from "../row.ts";
 

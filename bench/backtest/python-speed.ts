@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HOUR_MS } from "../../src/data/time/bar-time.ts";
-import type { Performance } from "../../src/runs/performance/performance.ts";
+import type { Performance } from "../../src/results/performance/performance.ts";
 import { type BenchRow, spreadOf } from "../row.ts";
 import { writeCandles, writeShares } from "./candles.ts";
 import { type Cost, costOf, timed } from "./command-cost.ts";

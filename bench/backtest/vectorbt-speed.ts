@@ -2,7 +2,7 @@ import { ok } from "node:assert";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { Performance } from "../../src/runs/performance/performance.ts";
+import type { Performance } from "../../src/results/performance/performance.ts";
 import { type BenchRow, median, spreadOf } from "../row.ts";
 import { writeShares } from "./candles.ts";
 import { type Cost, costOf } from "./command-cost.ts";

@@ -1,6 +1,6 @@
 // The child process of the exchange bench: the exchange, or a bare server that gives one fixed answer at once.
 import { WebSocketServer } from "ws";
-import { readSingleRun } from "../../src/runs/inputs/read-scenario.ts";
+import { readSingleRun } from "../../src/loading/inputs/read-scenario.ts";
 import { ExchangeServer } from "../../src/exchange/exchange-server.ts";
 import { listen } from "../../src/exchange/listen.ts";
 import { EXCHANGE_SCENARIO as file } from "../../src/exchange/open-session.ts";

@@ -6,7 +6,7 @@ import { type BacktestInputs, loadCode, loadInputs } from "../../src/backtest/in
 import { DEFAULT_MODEL } from "../../src/backtest/layers/market-layers.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { sum } from "../../src/core/statistics/descriptive.ts";
-import { netProfit } from "../../src/runs/performance/performance.ts";
+import { netProfit } from "../../src/results/performance/performance.ts";
 import { writeBook } from "../backtest/made-up-book.ts";
 import { python } from "../backtest/peers.ts";
 import { type BenchRow, median } from "../row.ts";

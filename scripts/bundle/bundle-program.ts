@@ -8,7 +8,7 @@ import { CODE_HASH_FILE, hashOfSources } from "../../src/backtest/sweep/code-has
 import { oneScript } from "./one-script.ts";
 
 /** What is loaded by its path: the package's modules, the command line, threads, child processes, and what `deskReader` defers. */
-const ENTRIES = ["api/*.ts", "cli/{launch,main}.ts", "**/*-{main,thread,worker}.ts", "runs/**/stated-desk.ts"];
+const ENTRIES = ["api/*.ts", "cli/{launch,main}.ts", "**/*-{main,thread,worker}.ts", "loading/**/stated-desk.ts"];
 /** Threads that need so little of the program that each gets a copy of it, and starts without the loader. */
 const SMALL_THREADS = "**/{watchdog,python,requests,commit,status}-thread.ts";
 /** Packages that most commands load. Those that sign and hash stay outside, where users can update them. */

@@ -1,6 +1,6 @@
 // Becomes dist/load.js, which runs the parts of dist/program.js. All entries of a thread share it, and so the parts.
 // The parts that one import adds are compiled as one script, so a process holds only the text that it needs.
-import { avoidCompilerFault } from "../../src/runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../src/loading/compiler-fault.ts";
 import { cacheFolder, CodeCache } from "./code-cache.ts";
 import type { PartPlace } from "./one-script.ts";
 

@@ -74,7 +74,7 @@ export const PARTS: readonly Part[] = [
   {
     name: "commands",
     tier: "full",
-    own: ["src/cli/simulate", "src/cli/inspect", "src/runs/watchdog", "src/agents/guard", "src/backtest/sweep"],
+    own: ["src/cli/simulate", "src/cli/inspect", "src/loading/watchdog", "src/agents/guard", "src/backtest/sweep"],
   },
   {
     name: "advisers",
@@ -113,7 +113,7 @@ export const PARTS: readonly Part[] = [
     own: [
       "python/src",
       "src/cli/notebook",
-      "src/runs/python",
+      "src/loading/python",
       "src/agents/strategy/remote",
       "test/python",
       "docs/ai/own-agents.md",

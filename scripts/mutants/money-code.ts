@@ -23,7 +23,7 @@ export const MONEY_CODE: readonly Area[] = [
   },
   {
     name: "a swarm's money on a desk",
-    sources: ["desk/strategies/capital-steps", "trading/swarm/{desk-capital,rebalance-sales}"],
+    sources: ["desk/strategies/capital-steps", "desk-host/swarm/{desk-capital,rebalance-sales}"],
     tests: ["test/swarm-desk/capital"],
   },
   {

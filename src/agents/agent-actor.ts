@@ -36,9 +36,9 @@ import type {
 import type { Market } from "./market.ts";
 import { receiveNote, sendNote } from "./send-note.ts";
 import type { Topics } from "./topics.ts";
-import type { NewPeerMessage, PeerMessage, PeerPort } from "./swarm/peers/peer-port.ts";
-import { NO_PEERS } from "./swarm/peers/peer-port.ts";
-import type { PeerRouter } from "./swarm/peers/peer-router.ts";
+import type { NewPeerMessage, PeerMessage, PeerPort } from "./peers/peer-port.ts";
+import { NO_PEERS } from "./peers/peer-port.ts";
+import type { PeerRouter } from "./peers/peer-router.ts";
 
 const Kind = RecordKind;
 

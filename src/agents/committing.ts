@@ -15,7 +15,7 @@ import type {
 import type { Market } from "./market.ts";
 import { HANDLER_NAMES } from "./create-agent.ts";
 import type { AgentCode } from "./guard/isolation.ts";
-import type { AgentPeers, NewPeerMessage } from "./swarm/peers/peer-port.ts";
+import type { AgentPeers, NewPeerMessage } from "./peers/peer-port.ts";
 
 /** Tags of the timers that are not the agent's own: the least ones that there are. */
 const COMMIT_TAG = -0x8000_0000;

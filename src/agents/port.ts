@@ -7,7 +7,7 @@ import type { DepthName, FeedModeName } from "../model/market-data.ts";
 import type { Bar } from "./bar.ts";
 import type { DecimalOrder, DecimalTerms, NewOrder, SizedOrder } from "./new-order.ts";
 import type { SideName } from "../model/side.ts";
-import type { AgentPeers, NewPeerMessage, PeerMessage } from "./swarm/peers/peer-port.ts";
+import type { AgentPeers, NewPeerMessage, PeerMessage } from "./peers/peer-port.ts";
 import type { AccountCalls, BarCalls } from "./strategy/strategy-calls.ts";
 import type { BookCalls } from "./strategy/books/book-calls.ts";
 

@@ -34,19 +34,19 @@ export type {
   SizedOrder,
   Trade,
 } from "../agents/port.ts";
-export type { AgentPeers, NewPeerMessage, PeerMessage } from "../agents/swarm/peers/peer-port.ts";
-export type { MessageType } from "../agents/swarm/peers/message-type.ts";
-export { messageType } from "../agents/swarm/peers/message-type.ts";
-export { Experts } from "../agents/strategies/learning/experts.ts";
-export type { ExpertsOptions } from "../agents/strategies/learning/experts.ts";
-export { apportion } from "../agents/swarm/apportion.ts";
-export { wagerGains } from "../agents/swarm/brokers/wagering.ts";
-export { shapleyValues } from "../agents/swarm/coalition/shapley.ts";
-export { median, trimmedMean } from "../agents/swarm/distrust/aggregate.ts";
-export { PeerScreen } from "../agents/swarm/distrust/peer-screen.ts";
+export type { AgentPeers, NewPeerMessage, PeerMessage } from "../agents/peers/peer-port.ts";
+export type { MessageType } from "../agents/peers/message-type.ts";
+export { messageType } from "../agents/peers/message-type.ts";
+export { Experts } from "../agents/built-in/learning/experts.ts";
+export type { ExpertsOptions } from "../agents/built-in/learning/experts.ts";
+export { apportion } from "../agents/peers/apportion.ts";
+export { wagerGains } from "../agents/peers/brokers/wagering.ts";
+export { shapleyValues } from "../agents/peers/coalition/shapley.ts";
+export { median, trimmedMean } from "../agents/peers/distrust/aggregate.ts";
+export { PeerScreen } from "../agents/peers/distrust/peer-screen.ts";
 export type { PendingSwap } from "../agents/pending-swap.ts";
 export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
-export type { DeskFields } from "../runs/inputs/desk-fields/desk-fields-type.ts";
+export type { DeskFields } from "../loading/inputs/desk-fields/desk-fields-type.ts";
 export type { BarSettings } from "../agents/strategy/bar-settings.ts";
 export type { KnownText } from "../agents/strategy/own-column.ts";
 export type {

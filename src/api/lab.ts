@@ -6,7 +6,7 @@ export type { SweepCall, SweepResult } from "../backtest/program/sweep.ts";
 export { sweep } from "../backtest/program/sweep.ts";
 export type { InstrumentDescription, InstrumentDescriptions } from "../model/instrument-description.ts";
 
-import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../loading/compiler-fault.ts";
 import { allowSlowHandshakes } from "../store/handshake-time.ts";
 
 avoidCompilerFault();

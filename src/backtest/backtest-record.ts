@@ -1,7 +1,7 @@
 // What a backtest takes, and what it gives.
 import type { AgentAccount } from "../agents/agent-account.ts";
 import type { LimitTexts } from "../desk/model/limits.ts";
-import type { TrackRecord } from "../runs/performance/track-record.ts";
+import type { TrackRecord } from "../results/performance/track-record.ts";
 import type { ComputedTables } from "./host/backtest-tables.ts";
 import type { BacktestCounts } from "./results/describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
@@ -12,7 +12,7 @@ import type { BacktestOptions as StageOptions, Stage } from "./engine/stage.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
 import type { ShortMargin } from "./portfolio/short-margin.ts";
 import type { RateSummary } from "./ticks/order-rate.ts";
-import type { AdviserSummary } from "../runs/performance/findings/advisers.ts";
+import type { AdviserSummary } from "../results/performance/findings/advisers.ts";
 import type { Askers } from "./model-calls/answers.ts";
 
 export interface BacktestOptions extends StageOptions, Askers {

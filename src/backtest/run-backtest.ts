@@ -20,7 +20,7 @@ import { BarCursor, type Row } from "./engine/bar-cursor.ts";
 import { speltAsBars } from "./inputs/spellings.ts";
 import { recordOf, start } from "./engine/started-backtest.ts";
 import { swarmBacktest } from "./swarm/swarm-backtest.ts";
-import { swarmOf } from "../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../loading/inputs/swarm-module.ts";
 import { hasAnswerers } from "./advice/advised.ts";
 import { withAdviceTotals } from "./advice/with-advice-totals.ts";
 

@@ -3,7 +3,7 @@ import { url as debuggerUrl } from "node:inspector";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
 import { LOADED_BROKERS } from "../live/own-broker/loaded-brokers.ts";
-import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
+import { HAS_SUPERVISOR } from "../loading/watchdog/culprits.ts";
 import { useRealStderr } from "./shell/heap-dump.ts";
 import { logFormat, writeAsRecords } from "./shell/json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
@@ -11,7 +11,7 @@ import { keepPausesShort } from "./shell/collector-flags.ts";
 import { allowFreshStart, LEFT_STATE } from "./shell/fresh-start.ts";
 import { isSmallJob } from "./shell/small-job.ts";
 import type { Keeping } from "./trade/keep-desks.ts";
-import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../loading/compiler-fault.ts";
 import { decoderFor } from "../store/text-encoding.ts";
 
 /** Commands that can start over, or resume from their journal. */
@@ -57,8 +57,8 @@ export async function launch(args: readonly string[], launcherEnv: NodeJS.Proces
   const agent = soleAgentOf(args);
   if (agent === undefined) keepPausesShort();
   // These two start on another core, while the engine loads.
-  else if (agent.endsWith(".py")) (await import("../runs/python/spare-python.ts")).startPythonEarly(agent);
-  else (await import("../runs/watchdog/watched-call.ts")).startWatchdog();
+  else if (agent.endsWith(".py")) (await import("../loading/python/spare-python.ts")).startPythonEarly(agent);
+  else (await import("../loading/watchdog/watched-call.ts")).startWatchdog();
   if (!HAS_SUPERVISOR) allowFreshStart(launcherEnv);
   const code = await (await import("./main.ts")).main(args);
   if (LOADED_BROKERS.size > 0) setTimeout(() => process.exit(code), LEFT_OPEN_MS).unref();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { currentVersions } from "../runs/manifest.ts";
+import { currentVersions } from "../loading/manifest.ts";
 import { main } from "./main.ts";
 import { EXAMPLES } from "./program.ts";
 

@@ -7,12 +7,12 @@ import { OUTSIDE_HANDS, handOf, nextToRelease } from "../desk/monitor/kill-sourc
 import { DeskAction, deskOperation } from "../model/desk-control.ts";
 import { STRATEGY_STATES } from "../desk/model/strategy-state.ts";
 import type { Command } from "../runs/dashboard/protocol.ts";
-import type { Desk } from "../trading/desk.ts";
+import type { Desk } from "../desk-host/desk.ts";
 import { expectedValue, limitValue } from "../world/desk/limit-value.ts";
 import { deskView } from "../runs/dashboard/desk-view.ts";
 import type { DeskCommand } from "./check-command.ts";
 import { checkCommand } from "./check-command.ts";
-import { closeOperation } from "../trading/close-position.ts";
+import { closeOperation } from "../desk-host/close-position.ts";
 
 const [OPERATOR] = OUTSIDE_HANDS;
 

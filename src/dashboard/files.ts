@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { escapeHtml, pageOf } from "../runs/report/html.ts";
+import { escapeHtml, pageOf } from "../results/report/html.ts";
 
 const WEB = fileURLToPath(new URL("../../dist/web", import.meta.url));
 const TYPES: Readonly<Record<string, string>> = {

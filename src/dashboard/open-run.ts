@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { relative } from "node:path";
-import { isBacktest } from "../runs/kinds/run-files.ts";
+import { isBacktest } from "../results/kinds/run-files.ts";
 import { BacktestSource } from "./backtest/backtest-source.ts";
 import { END } from "./playback/playback.ts";
 import { type ArchiveOptions, RunArchive } from "./run-archive.ts";

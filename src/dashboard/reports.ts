@@ -4,7 +4,7 @@ import { realpath } from "node:fs/promises";
 import type { ServerResponse } from "node:http";
 import { basename, join, sep } from "node:path";
 import { UserError } from "../core/errors.ts";
-import { regularFile } from "../runs/kinds/run-files.ts";
+import { regularFile } from "../results/kinds/run-files.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { sendError, sendHtml } from "./files.ts";
 

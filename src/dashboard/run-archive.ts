@@ -3,7 +3,7 @@ import { basename, dirname, join, relative } from "node:path";
 import { UserError } from "../core/errors.ts";
 import { settingChanges } from "../runs/comparison/setting-changes.ts";
 import type { OptionChange } from "../runs/comparison/compare-runs.ts";
-import { isBacktest } from "../runs/kinds/run-files.ts";
+import { isBacktest } from "../results/kinds/run-files.ts";
 import type { Command } from "../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../runs/dashboard/state.ts";
 import { BacktestSource } from "./backtest/backtest-source.ts";

@@ -2,7 +2,7 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { RunResult } from "../runs/dashboard/protocol.ts";
-import { readRunJson } from "../runs/kinds/run-files.ts";
+import { readRunJson } from "../results/kinds/run-files.ts";
 
 const FILE = "performance.json";
 /** The page shows the rest as it is stored, and says so if a panel fails on it. */

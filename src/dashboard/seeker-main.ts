@@ -3,7 +3,7 @@ import { errorText } from "../core/errors.ts";
 import type { RunLocation } from "./playback/playback.ts";
 import type { Seek } from "./seeker.ts";
 import { Seeker } from "./seeker.ts";
-import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../loading/compiler-fault.ts";
 
 avoidCompilerFault();
 

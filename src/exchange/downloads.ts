@@ -1,5 +1,5 @@
 import { DAY_MS } from "../core/bar-interval.ts";
-import { csvRow } from "../runs/report/results/csv-file.ts";
+import { csvRow } from "../results/report/results/csv-file.ts";
 import { remember } from "../venues/broker/history.ts";
 import { newToken } from "./api-keys.ts";
 

@@ -1,6 +1,6 @@
 import { UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
-import type { Desk } from "../trading/desk.ts";
+import type { Desk } from "../desk-host/desk.ts";
 import { AlertSender } from "./alerts/alert-sender.ts";
 import type { DeskNewsOptions } from "./alerts/desk-news.ts";
 import { DeskNews } from "./alerts/desk-news.ts";

@@ -4,7 +4,7 @@ import type { Market } from "../agents/market.ts";
 import type { AgentFactory, RunningAgent } from "../agents/port.ts";
 import { RunsFolder, manifestOf, replay } from "../testing/recorded-run.ts";
 import { scenarioOf } from "../testing/scenario-text.ts";
-import type { Summary } from "./summary/summary.ts";
+import type { Summary } from "../results/summary/summary.ts";
 
 const folder = new RunsFolder();
 afterAll(() => folder[Symbol.dispose]());

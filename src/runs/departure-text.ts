@@ -2,7 +2,7 @@ import { changedRulesText, type Stamped } from "../core/edition.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Departure } from "./replay-run.ts";
-import { grouped } from "./summary/grouped.ts";
+import { grouped } from "../core/grouped.ts";
 
 /** Where the replay of an earlier edition's run first differs, why it may, and how far it holds. One line for each. */
 export function departureText(departure: Departure, manifest: Stamped): string {

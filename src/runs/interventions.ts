@@ -8,11 +8,11 @@ import type { ExternalInput } from "../kernel/external-input.ts";
 import { DeskAction, OperateDeskWord } from "../model/desk-control.ts";
 import { RECORD_WORDS, RecordKind } from "../model/record.ts";
 import type { FaultDirective } from "../network/faults/fault.ts";
-import type { Desk } from "../trading/desk.ts";
+import type { Desk } from "../desk-host/desk.ts";
 import type { Change } from "../world/change.ts";
 import type { World } from "../world/world.ts";
-import { faultText } from "./summary/fault-text.ts";
-import { limitValueText } from "./summary/limit-changes.ts";
+import { faultText } from "../results/summary/fault-text.ts";
+import { limitValueText } from "../results/summary/limit-changes.ts";
 
 /** Every input is an intervention, but for the answer to a question that the run itself has asked. */
 export function isIntervention(input: ExternalInput): boolean {

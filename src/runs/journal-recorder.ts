@@ -10,7 +10,7 @@ import { isStructured, readStructured } from "../model/structured.ts";
 import { EntryKind } from "../store/journal/entry-kind.ts";
 import type { JournalWriter } from "../store/journal/journal-writer.ts";
 import type { Change } from "../world/change.ts";
-import type { Manifest } from "./manifest.ts";
+import type { Manifest } from "../loading/manifest.ts";
 import { writeCheckpoint } from "./tape-record.ts";
 
 /** What came from outside: a message to an actor, something for the network, or another value of a parameter. */

@@ -5,7 +5,7 @@ import { UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { DurableMap } from "../store/durable-map.ts";
-import type { Manifest } from "./manifest.ts";
+import type { Manifest } from "../loading/manifest.ts";
 import { scenarioKey } from "./stored-scenario.ts";
 
 /** In a run's folder. The journal gets an answer only when it arrives in simulated time. */

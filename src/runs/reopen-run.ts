@@ -5,9 +5,9 @@ import { errorText, UserError } from "../core/errors.ts";
 import { ActorFailure } from "../kernel/actor-failure.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import type { World } from "../world/world.ts";
-import { loadFreshAgent } from "./inputs/agent-modules.ts";
-import { type LoadedFiles, reloadFiles } from "./inputs/load-files.ts";
-import type { Whereabouts } from "./inputs/moved-files.ts";
+import { loadFreshAgent } from "../loading/inputs/agent-modules.ts";
+import { type LoadedFiles, reloadFiles } from "../loading/inputs/load-files.ts";
+import type { Whereabouts } from "../loading/inputs/moved-files.ts";
 import { Divergence, type MatchedHash } from "./journal-verifier.ts";
 import { type Departure, type JournalOutline, type Replayed, type ReplayOptions, replayRun } from "./replay-run.ts";
 

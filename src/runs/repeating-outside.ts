@@ -10,7 +10,7 @@ import type { Question } from "../kernel/questions.ts";
 import { RecordKind } from "../model/record.ts";
 import { readStructured, structuredRecords } from "../model/structured.ts";
 import type { PaidAnswer, PaidAnswers } from "./paid-answers.ts";
-import { Handover } from "./watchdog/handover.ts";
+import { Handover } from "../loading/watchdog/handover.ts";
 
 const modelCalls = new Handover<string>("modelCall");
 const answers = new Handover<{ key: string; tookNs: Nanos; words?: number[] }>("answer");

@@ -1,8 +1,8 @@
 import type { Nanos } from "../core/units.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import type { World } from "../world/world.ts";
-import type { EventStream } from "./events/event-stream.ts";
-import { eventsOf } from "./events/event-stream.ts";
+import type { EventStream } from "../results/events/event-stream.ts";
+import { eventsOf } from "../results/events/event-stream.ts";
 import { departed } from "./departure-text.ts";
 import { reopenRun } from "./reopen-run.ts";
 import type { Replayed, ReplayOptions } from "./replay-run.ts";

@@ -10,7 +10,7 @@ import { EntryKind } from "../store/journal/entry-kind.ts";
 import { JournalCorrupt } from "../store/journal/journal-error.ts";
 import { verifyJournal } from "../store/journal/recovery.ts";
 import { Divergence } from "./journal-verifier.ts";
-import type { Manifest } from "./manifest.ts";
+import type { Manifest } from "../loading/manifest.ts";
 import type { Recorded } from "./record-run.ts";
 import { readOutline } from "./replay-run.ts";
 

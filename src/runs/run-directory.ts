@@ -3,8 +3,8 @@ import { dirname, join, relative, resolve } from "node:path";
 import { errorMessage, UserError } from "../core/errors.ts";
 import { syncName } from "../store/durable-name.ts";
 import { writerSuffix } from "../store/s3/store-paths.ts";
-import { contestRuns, isSession } from "./kinds/run-files.ts";
-import { kindOf, type RunKind, runMeantBy } from "./kinds/run-kinds.ts";
+import { contestRuns, isSession } from "../results/kinds/run-files.ts";
+import { kindOf, type RunKind, runMeantBy } from "../results/kinds/run-kinds.ts";
 import { withoutKnownSecrets } from "../store/keys/find-secrets.ts";
 
 /** Runs that may begin in the same second under the same name. */

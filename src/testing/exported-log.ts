@@ -3,7 +3,7 @@ import { systemClock } from "../kernel/system-clock.ts";
 import { DecimalScales } from "../runs/compliance-log/decimal-scales.ts";
 import type { Exported } from "../runs/compliance-log/export-run.ts";
 import { exportRun } from "../runs/compliance-log/export-run.ts";
-import type { LogQuery } from "../runs/compliance-log/log-filter.ts";
+import type { LogQuery } from "../model/log-query.ts";
 import type { ByteSink } from "../runs/compliance-log/ndjson-writer.ts";
 import { NdjsonWriter } from "../runs/compliance-log/ndjson-writer.ts";
 import { ParquetLogWriter } from "../runs/compliance-log/parquet-writer.ts";

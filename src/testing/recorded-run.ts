@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import type { AgentFactory } from "../agents/port.ts";
 import { systemClock } from "../kernel/system-clock.ts";
-import type { Manifest } from "../runs/manifest.ts";
+import type { Manifest } from "../loading/manifest.ts";
 import type { RecordOptions, Recorded } from "../runs/record-run.ts";
 import { recordRun } from "../runs/record-run.ts";
 import type { Replayed, ReplayOptions } from "../runs/replay-run.ts";

@@ -1,6 +1,6 @@
 import { DAY_MS } from "../core/bar-interval.ts";
-import type { TrackDetails, TrackFill, TrackRecord } from "../runs/performance/track-record.ts";
-import { TrackRecorder } from "../runs/performance/track-recorder.ts";
+import type { TrackDetails, TrackFill, TrackRecord } from "../results/performance/track-record.ts";
+import { TrackRecorder } from "../results/performance/track-recorder.ts";
 
 export const DETAILS: TrackDetails = { name: "test", mode: "backtest", instrument: "ACME" };
 export const START_MS = Date.UTC(2020, 0, 1);

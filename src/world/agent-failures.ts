@@ -3,7 +3,7 @@ import { messageOf, wakeUpCall } from "../agents/guard/isolation.ts";
 import { ActorFailure } from "../kernel/actor-failure.ts";
 import type { Driver } from "../kernel/driver.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import type { Desk } from "../trading/desk.ts";
+import type { Desk } from "../desk-host/desk.ts";
 import type { AgentMakerOptions } from "./agent-maker.ts";
 
 /** An agent that the run went on without. */

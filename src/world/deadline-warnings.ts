@@ -1,4 +1,4 @@
-import { PeerDirectory } from "../agents/swarm/peers/peer-directory.ts";
+import { PeerDirectory } from "../agents/peers/peer-directory.ts";
 import { formatDuration } from "../core/duration.ts";
 import { type Nanos, NS_PER_MICROSECOND } from "../core/units.ts";
 import { Kernel } from "../kernel/kernel.ts";

@@ -1,5 +1,5 @@
-import type { Clearing, Delivery } from "../agents/swarm/peers/peer-port.ts";
-import type { PeerBank } from "../agents/swarm/peers/peer-router.ts";
+import type { Clearing, Delivery } from "../agents/peers/peer-port.ts";
+import type { PeerBank } from "../agents/peers/peer-router.ts";
 import type { Ledger } from "../market/ledger.ts";
 import type { Listed } from "../model/listing.ts";
 

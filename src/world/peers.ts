@@ -1,8 +1,8 @@
-import { decodePeerMessage } from "../agents/swarm/peers/peer-codec.ts";
-import { PeerDirectory } from "../agents/swarm/peers/peer-directory.ts";
-import type { PeerMessage } from "../agents/swarm/peers/peer-port.ts";
-import type { PeerActors, PeerBank } from "../agents/swarm/peers/peer-router.ts";
-import { PeerRouter } from "../agents/swarm/peers/peer-router.ts";
+import { decodePeerMessage } from "../agents/peers/peer-codec.ts";
+import { PeerDirectory } from "../agents/peers/peer-directory.ts";
+import type { PeerMessage } from "../agents/peers/peer-port.ts";
+import type { PeerActors, PeerBank } from "../agents/peers/peer-router.ts";
+import { PeerRouter } from "../agents/peers/peer-router.ts";
 import type { Actor, ActorContext } from "../kernel/actor.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { RecordKind } from "../model/record.ts";

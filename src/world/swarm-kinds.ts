@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { defaultInformationBrokerParameters, informationBroker } from "../agents/swarm/brokers/information-broker.ts";
-import { defaultSignalBuyerParameters, signalBuyer } from "../agents/swarm/brokers/signal-buyer.ts";
-import { coalitionMember, defaultCoalitionParameters } from "../agents/swarm/coalition/coalition-member.ts";
-import { defaultInformantParameters, informant } from "../agents/swarm/distrust/informant.ts";
-import { defaultPeerFollowerParameters, peerFollower } from "../agents/swarm/distrust/peer-follower.ts";
-import { MISCONDUCTS } from "../agents/swarm/distrust/peer-screen.ts";
+import { defaultInformationBrokerParameters, informationBroker } from "../agents/peers/brokers/information-broker.ts";
+import { defaultSignalBuyerParameters, signalBuyer } from "../agents/peers/brokers/signal-buyer.ts";
+import { coalitionMember, defaultCoalitionParameters } from "../agents/peers/coalition/coalition-member.ts";
+import { defaultInformantParameters, informant } from "../agents/peers/distrust/informant.ts";
+import { defaultPeerFollowerParameters, peerFollower } from "../agents/peers/distrust/peer-follower.ts";
+import { MISCONDUCTS } from "../agents/peers/distrust/peer-screen.ts";
 import type { PopulationKind } from "./describe-kind.ts";
 import { describeKind, lots, ticks } from "./describe-kind.ts";
 import { duration, name, positiveDuration, probability } from "./scenario/fields.ts";

@@ -5,7 +5,7 @@ import type { AgentFactory } from "../../src/agents/port.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { loadAdvisers } from "../../src/runs/inputs/load-advisers.ts";
+import { loadAdvisers } from "../../src/loading/inputs/load-advisers.ts";
 import { chatCompletion, modelServer, type Served } from "../ai/model-server.ts";
 
 export const RISK = { prompt: "How much?", answer: { share: { min: 0, max: 1 } }, otherwise: { share: 0 } };

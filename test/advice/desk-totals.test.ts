@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { DeskMetrics } from "../../src/live/metrics/desk-metrics.ts";
-import { deskCharges } from "../../src/runs/performance/sources/desk-details.ts";
-import { modelLines } from "../../src/runs/report/decision-rows.ts";
-import { type DeskSummary, summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
-import { continueSummary, type SessionSummary } from "../../src/runs/summary/session-results.ts";
+import { deskCharges } from "../../src/results/performance/sources/desk-details.ts";
+import { modelLines } from "../../src/results/report/decision-rows.ts";
+import { type DeskSummary, summarizeDesk } from "../../src/results/summary/desk-summary.ts";
+import { continueSummary, type SessionSummary } from "../../src/results/summary/session-results.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { advised, factsOf, MODEL, reply, RISK } from "./advised.ts";
 

@@ -6,7 +6,7 @@ import { CappedModel } from "../../src/backtest/model-calls/capped-model.ts";
 import { backtest } from "../../src/backtest/program/backtest.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { loadAdvisers } from "../../src/runs/inputs/load-advisers.ts";
+import { loadAdvisers } from "../../src/loading/inputs/load-advisers.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { apiError } from "../ai/model-server.ts";
 import { type ProviderName, strictServer } from "../ai/strict-server.ts";

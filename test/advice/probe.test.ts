@@ -1,7 +1,7 @@
 // A desk tries its advisers' models at its start, since the first question may be weeks away.
 import { expect, onTestFinished, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
-import { watchProbes } from "../../src/runs/inputs/scenario-models.ts";
+import { watchProbes } from "../../src/loading/inputs/scenario-models.ts";
 import { LASTING_REFUSALS, type Served } from "../ai/model-server.ts";
 import { alertsOf, deskOf, spentOf, TWO_COPIES } from "./advised-desk.ts";
 import { advised, RISK, says, servedModel } from "./advised.ts";

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import { messageOf } from "../../src/agents/guard/isolation.ts";
 import type { RemoteQuestion } from "../../src/agents/strategy/remote/remote-protocol.ts";
-import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
-import { pythonAgent } from "../../src/runs/python/python-agent.ts";
+import { AwaitedPython } from "../../src/loading/python/awaited-python.ts";
+import { pythonAgent } from "../../src/loading/python/python-agent.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { throughFaults } from "./advised-desk.ts";
 import { RISK } from "./advised.ts";

@@ -5,7 +5,7 @@ import { TOOL_NAMES } from "../../src/agents/ai/tools/tool.ts";
 import type { OrderPlan } from "../../src/desk/model/order-record.ts";
 import { Side } from "../../src/model/side.ts";
 import { extent } from "../../src/testing/extent.ts";
-import type { Desk } from "../../src/trading/desk.ts";
+import type { Desk } from "../../src/desk-host/desk.ts";
 import { askEvenInStandstill } from "./always-asked.ts";
 import type { Call } from "./trader-flight.ts";
 import { calls, flyTrader, inTurn } from "./trader-flight.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { ModelAnswer } from "../../src/agents/ai/model-protocol.ts";
 import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import { isUnusableReply } from "../../src/agents/ai/unusable-reply.ts";
-import { neverAnswered } from "../../src/trading/decision-log.ts";
+import { neverAnswered } from "../../src/desk-host/decision-log.ts";
 import { BUY, calls, CONCLUSION, flyTrader, says } from "./trader-flight.ts";
 
 const writes = (text: string): ModelAnswer => ({ reply: { text, calls: [] }, usage: NO_USAGE });

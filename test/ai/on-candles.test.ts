@@ -9,7 +9,7 @@ import type { GivenSettings } from "../../src/backtest/settings.ts";
 import { pairingOf, regimesOf } from "../../src/backtest/trader/evaluation.ts";
 import { fitTrader, tradedSeries } from "../../src/backtest/trader/fit-trader.ts";
 import { runTrader } from "../../src/backtest/trader/run-trader.ts";
-import type { TrackRecord } from "../../src/runs/performance/track-record.ts";
+import type { TrackRecord } from "../../src/results/performance/track-record.ts";
 import { aiTraderParameters } from "../../src/world/scenario/ai-trader-schema.ts";
 
 type Call = readonly [string, Facts];

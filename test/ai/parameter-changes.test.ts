@@ -11,7 +11,7 @@ import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { systemClock } from "../../src/kernel/system-clock.ts";
 import { runInfo } from "../../src/runs/dashboard/run-info.ts";
 import { fly } from "../../src/runs/flight.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { applyChange, type Change, isUnread } from "../../src/world/change.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";

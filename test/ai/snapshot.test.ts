@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { scripted } from "../../src/testing/desk/scripted-agent.ts";
-import { MarketStatistics } from "../../src/trading/agents/market-statistics.ts";
+import { MarketStatistics } from "../../src/desk-host/agents/market-statistics.ts";
 import type { MarketEvent } from "../../src/desk/model/market-event.ts";
 import { Side } from "../../src/model/side.ts";
 import type { Call } from "./trader-flight.ts";

@@ -7,7 +7,7 @@ import type { DecisionRecord } from "../../src/runs/decisions/decision-record.ts
 import { applyStep } from "../../src/runs/decisions/decision-record.ts";
 import { fly } from "../../src/runs/flight.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
-import type { Desk } from "../../src/trading/desk.ts";
+import type { Desk } from "../../src/desk-host/desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 

@@ -7,7 +7,7 @@ import { buy, cents, days, scripted, sell, weekday } from "./markets.ts";
 import type { AgentFactory, RunningAgent } from "../../src/agents/port.ts";
 import type { ClosedTrade, Market } from "../../src/api/agents.ts";
 import type { BacktestCall } from "../../src/api/lab.ts";
-import type { RoundTrip } from "../../src/runs/performance/track-record.ts";
+import type { RoundTrip } from "../../src/results/performance/track-record.ts";
 import type { Step } from "../../src/testing/scripted-backtest.ts";
 
 type Setting = [data: BacktestCall["data"], options: Partial<BacktestCall>];

@@ -7,7 +7,7 @@ import { defineAgent } from "../../src/agents/define-agent.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { backtest, type BacktestCall } from "../../src/backtest/program/backtest.ts";
 import { sweep } from "../../src/backtest/program/sweep.ts";
-import type { Finding } from "../../src/runs/performance/track-record.ts";
+import type { Finding } from "../../src/model/finding.ts";
 import { cli, fileOf, folderOf, scratch, START_MS } from "../data/files.ts";
 
 const HOURS = Array.from({ length: 240 }, (_, hour) => {

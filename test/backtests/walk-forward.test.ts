@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { defineAgent, type TradeOptions } from "../../src/api/agents.ts";
 import { sweep } from "../../src/api/lab.ts";
 import { compareRuns } from "../../src/runs/comparison/compare-runs.ts";
-import { kindOf } from "../../src/runs/kinds/run-kinds.ts";
+import { kindOf } from "../../src/results/kinds/run-kinds.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { days } from "./markets.ts";
 

@@ -12,7 +12,7 @@ import { sum } from "../../src/core/statistics/descriptive.ts";
 import type { Funding } from "../../src/data/bar-types.ts";
 import { proxyAgent } from "../../src/lab/research/sandbox/proxy-agent.ts";
 import { candleService } from "../../src/live/exchange-link/candle-service.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { CandleDesk, type CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { HISTORY_START_MS, randomBars } from "../../src/testing/random-history.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";

@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { requestDesk } from "../../src/live/control/control-socket.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
-import type { ResultFigures } from "../../src/runs/performance/results.ts";
+import type { ResultFigures } from "../../src/results/performance/results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { LOCAL_KEYS } from "../../src/connectors/local.ts";

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { CandleStress } from "../../src/backtest/stress/run-stress.ts";
-import { resultsOf } from "../../src/runs/performance/results.ts";
-import type { TrackFill } from "../../src/runs/performance/track-record.ts";
-import { TrackRecorder } from "../../src/runs/performance/track-recorder.ts";
-import { carryRows } from "../../src/runs/report/results/carry-rows.ts";
+import { resultsOf } from "../../src/results/performance/results.ts";
+import type { TrackFill } from "../../src/results/performance/track-record.ts";
+import { TrackRecorder } from "../../src/results/performance/track-recorder.ts";
+import { carryRows } from "../../src/results/report/results/carry-rows.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { AccountSnapshots } from "../../src/live/exchange-link/account-snapshots.ts";
 import { ExchangeOrders } from "../../src/live/exchange-link/exchange-orders.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";

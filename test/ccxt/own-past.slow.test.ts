@@ -11,7 +11,7 @@ import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
-import { accessBlocks } from "../../src/trading/desk-blocks.ts";
+import { accessBlocks } from "../../src/desk-host/desk-blocks.ts";
 import { behindFront } from "./exchange-front.ts";
 
 keepTestsApart();

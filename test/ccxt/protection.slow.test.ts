@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { keepTestsApart } from "../../src/testing/side-by-side.ts";
 import { KRAKEN } from "../../src/connectors/ccxt/dialects/kraken.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
 
-import { accessBlocks } from "../../src/trading/desk-blocks.ts";
+import { accessBlocks } from "../../src/desk-host/desk-blocks.ts";
 import { ConnectedDesk, eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { behindFront } from "./exchange-front.ts";

@@ -3,7 +3,7 @@ import { openExchange } from "../../src/connectors/exchanges.ts";
 import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { Side } from "../../src/model/side.ts";
 import { onTestFinished } from "../../src/testing/side-by-side.ts";
-import { MarketStatistics } from "../../src/trading/agents/market-statistics.ts";
+import { MarketStatistics } from "../../src/desk-host/agents/market-statistics.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { eventually, follow, startVenue } from "./setup.ts";
 

@@ -9,7 +9,7 @@ import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { DeskResults } from "../../src/live/results/desk-results.ts";
 import { writeSessionReport } from "../../src/live/results/session-report.ts";
 import { shownTrade, tradeList } from "../../src/runs/dashboard/trades/trade-list.ts";
-import type { RoundTrip } from "../../src/runs/performance/track-record.ts";
+import type { RoundTrip } from "../../src/results/performance/track-record.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import { PairRig } from "../hedges/pair-rig.ts";
 

@@ -14,7 +14,7 @@ import { ChartReader } from "../../src/runs/charts/chart-reader.ts";
 import { candleOf } from "../../src/runs/dashboard/trades/trade-chart.ts";
 import { shownTrade, tradeList } from "../../src/runs/dashboard/trades/trade-list.ts";
 import type { Candle, TradeQuery } from "../../src/runs/dashboard/trades/trade-views.ts";
-import type { RoundTrip } from "../../src/runs/performance/track-record.ts";
+import type { RoundTrip } from "../../src/results/performance/track-record.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { quotesAt, specOf } from "../../src/cli/trade/named-exchange.ts";
 import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { accessExchange } from "../../src/live/exchange-link/exchange-access.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";

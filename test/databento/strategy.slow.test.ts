@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
 import { importRawData } from "../../src/data/recordings/raw-data.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { loadRecording } from "../../src/runs/inputs/load-recording.ts";
+import { loadRecording } from "../../src/loading/inputs/load-recording.ts";
 import { dbnHead, definitionRecord, orderRecord } from "../../src/testing/made-up-dbn.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 
 import { expect, test } from "vitest";
 
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 

@@ -10,7 +10,7 @@ import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { expect, onTestFinished, test } from "vitest";
 
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
 import { POPULATION } from "../../src/testing/scenario-text.ts";

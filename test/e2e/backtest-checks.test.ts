@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 import { isAlive } from "../../src/live/desk/heartbeat.ts";
-import type { Finding } from "../../src/runs/performance/track-record.ts";
+import type { Finding } from "../../src/model/finding.ts";
 import { RISK, says, servedModel } from "../advice/advised.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Finding } from "../../src/runs/performance/track-record.ts";
+import type { Finding } from "../../src/model/finding.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
 const place = new Workplace();

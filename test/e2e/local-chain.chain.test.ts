@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { createPublicClient, erc20Abi, http } from "viem";
 import { expect, test } from "vitest";
 import type { DevChain } from "../../src/chain/local/dev-chain.ts";
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
 const place = new Workplace();

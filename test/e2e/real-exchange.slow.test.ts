@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
-import { readTape } from "../../src/backtest/parity/session-tape.ts";
+import { readTape } from "../../src/runs/tapes/session-tape.ts";
 import { exactJson } from "../../src/core/exact-json.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { KillLatch } from "../../src/live/desk/kill-latch.ts";

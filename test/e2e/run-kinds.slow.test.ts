@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 
 import { beforeAll, expect, test } from "vitest";
 
-import { statedKind } from "../../src/runs/kinds/run-files.ts";
+import { statedKind } from "../../src/results/kinds/run-files.ts";
 import { describeRun } from "../../src/dashboard/project/describe-run.ts";
 import { findRuns } from "../../src/dashboard/project/find-runs.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { describe, expect, test } from "vitest";
 
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { verifyJournal } from "../../src/store/journal/recovery.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 import { Workplace } from "./command-line.ts";

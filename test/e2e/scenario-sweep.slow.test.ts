@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import type { ScenarioSweepResult } from "../../src/lab/scenario-sweep/sweep-result.ts";
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { withDesks } from "../../src/runs/inputs/bar-desks.ts";
-import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
+import { withDesks } from "../../src/loading/inputs/bar-desks.ts";
+import { readScenario } from "../../src/loading/inputs/read-scenario.ts";
 import { listen } from "../../src/exchange/listen.ts";
 import { bindIfNew, openJournalDatabase } from "../../src/store/desk-journal/journal-database.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";

@@ -4,7 +4,7 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { Episode } from "../../src/lab/environments/environment.ts";
 import { openEnvironment } from "../../src/lab/environments/open-environment.ts";
 import type { Day, StressResult } from "../../src/lab/stress/stress-result.ts";
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { type Body, TestExchange } from "../../src/testing/test-exchange.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 

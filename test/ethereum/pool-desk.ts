@@ -8,7 +8,7 @@ import { LocalChain } from "../../src/chain/local/local-chain.ts";
 import { swapCall } from "../../src/chain/uniswap/swaps.ts";
 import { createLocalWallet } from "../../src/chain/wallet/create.ts";
 import { SETTINGS_FILE, walletFolder } from "../../src/chain/wallet/settings.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { HONEST, type RpcProxy, startProxy, type Tamper } from "../../src/testing/chain/rpc-proxy.ts";
 import { OWNER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";

@@ -1,6 +1,6 @@
 // The exits of a live desk with a real wallet, judged by the chain's balances.
 import { expect, test } from "vitest";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { OWNER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { AnvilStage } from "../positions/pools/anvil-stage.ts";

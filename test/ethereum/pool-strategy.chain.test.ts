@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { requestDesk } from "../../src/live/control/control-socket.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { AnvilStage } from "../positions/pools/anvil-stage.ts";

@@ -23,7 +23,7 @@ import { readPool } from "../../src/chain/uniswap/read-pool.ts";
 import { swapCall } from "../../src/chain/uniswap/swaps.ts";
 import { readSettings, walletFolder } from "../../src/chain/wallet/settings.ts";
 import { Wallet } from "../../src/chain/wallet/wallet.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { arbitrum, BASE, rationed, without } from "../../src/testing/chain/providers.ts";
 import { OWNER, RECEIVER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";

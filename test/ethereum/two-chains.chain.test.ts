@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { sum } from "../../src/core/statistics/descriptive.ts";
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

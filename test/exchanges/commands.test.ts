@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { checkRestart, type Restart } from "../../src/cli/trade/changed-exchanges.ts";
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
 import { Workplace } from "../e2e/command-line.ts";

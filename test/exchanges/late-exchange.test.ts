@@ -4,8 +4,8 @@ import { defineAgent } from "../../src/agents/define-agent.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { limitUse } from "../../src/desk/risk/limit-use.ts";
 import { Side } from "../../src/model/side.ts";
-import { blocksOf } from "../../src/trading/desk-blocks.ts";
-import { holdOf } from "../../src/trading/strategy-holds.ts";
+import { blocksOf } from "../../src/desk-host/desk-blocks.ts";
+import { holdOf } from "../../src/desk-host/strategy-holds.ts";
 import { type Call, PERP, type PairOptions, PairRig, SPOT } from "../hedges/pair-rig.ts";
 import { deskOf } from "./two-exchanges.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { buyingPowerAt } from "../../src/desk/risk/budget.ts";
 import type { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
-import { DeskPort } from "../../src/trading/agents/desk-port.ts";
-import { giveUpOperation } from "../../src/trading/give-up.ts";
+import { DeskPort } from "../../src/desk-host/agents/desk-port.ts";
+import { giveUpOperation } from "../../src/desk-host/give-up.ts";
 import type { Call } from "../hedges/pair-rig.ts";
 import { deskOf, scripted } from "./two-exchanges.ts";
 import { allot } from "../../src/agents/strategy/allotment.ts";

@@ -1,7 +1,7 @@
 import type { TestContext } from "vitest";
 import { RandomStream } from "../../src/core/random.ts";
 import { Tag } from "../../src/fix/trading-tags.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import type { StartAcceptor } from "./quickfix-acceptor.ts";
 import { deskAtBroker } from "./scripted-broker.ts";

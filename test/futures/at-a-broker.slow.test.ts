@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { expect, test } from "vitest";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { OwnKeys } from "../../src/testing/own-keys.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { listedScenario } from "../../src/live/exchange-link/listed-scenario.ts";
 import { Side } from "../../src/model/side.ts";
-import { closeOperation } from "../../src/trading/close-position.ts";
+import { closeOperation } from "../../src/desk-host/close-position.ts";
 import { type Call, LOTS, PERP, type PairOptions, PairRig, SPOT, pairScenario } from "./pair-rig.ts";
 
 const HOLLOW_TICKS = 12_000;

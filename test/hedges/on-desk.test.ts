@@ -5,7 +5,7 @@ import { hedgeStatusText, hedgesOf } from "../../src/live/desk/hedges-status.ts"
 import { FOR_HEDGE } from "../../src/desk/model/order-label.ts";
 import { buyingPowerAt } from "../../src/desk/risk/budget.ts";
 import { deskView } from "../../src/runs/dashboard/desk-view.ts";
-import { closeOperation } from "../../src/trading/close-position.ts";
+import { closeOperation } from "../../src/desk-host/close-position.ts";
 
 const bidding = (options?: PairOptions): PairRig =>
   new PairRig(options).call((agent, spot) => agent.buy(spot, { qty: 1, price: 2990 }));

@@ -7,7 +7,7 @@ import { runStress } from "../../src/backtest/stress/run-stress.ts";
 import { shockOf } from "../../src/backtest/stress/shocks.ts";
 import { spanOf } from "../../src/backtest/stress/spans.ts";
 import { doubtOf, stressFindings, worstLossLines } from "../../src/backtest/stress/stress-text.ts";
-import { EquityPath } from "../../src/runs/performance/equity-path.ts";
+import { EquityPath } from "../../src/results/performance/equity-path.ts";
 import { type Day, days } from "../backtests/markets.ts";
 import hold from "./hold.ts";
 import { marketOf } from "./markets.ts";

@@ -15,7 +15,7 @@ import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { BAR_MS, candlesOf, inBacktest, inSimulation, START_MS } from "../../src/testing/strategy-hosts.ts";
 import type { Prices } from "../../src/testing/strategy-hosts.ts";
 import { closeOf, failuresOf } from "../strategies/script.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 

@@ -6,7 +6,7 @@ import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { openBars } from "../../src/data/bars.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { readModel } from "../../src/learning/model-file.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { inBacktest } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { rowsOf, snapshot, writeRows } from "../makers/made-up-books.ts";

@@ -8,7 +8,7 @@ import { DeskResults } from "../../src/live/results/desk-results.ts";
 import { readSummary, writeSessionReport } from "../../src/live/results/session-report.ts";
 import { PERP, SPOT } from "../hedges/pair-rig.ts";
 import { type MakerOptions, MakerRig } from "./maker-rig.ts";
-import { savedMaker, saveMaker } from "../../src/runs/performance/sources/saved-maker.ts";
+import { savedMaker, saveMaker } from "../../src/results/performance/sources/saved-maker.ts";
 
 /** Behind the others' 3,000 and 3,001, so the mid stays 3,000.50. An open position is valued 0.50 from it. */
 const LADDER = { bids: [{ price: 2_990, qty: 1 }], asks: [{ price: 3_050, qty: 1 }] };

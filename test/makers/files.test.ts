@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { Workplace } from "../e2e/command-line.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
-import { makeOnTrial } from "../../src/runs/inputs/bar-desks.ts";
+import { makeOnTrial } from "../../src/loading/inputs/bar-desks.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 
 const place = new Workplace();

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { HONOURED, refuseOptions } from "../../src/cli/backtest/desk-backtest.ts";
 import { createProgram } from "../../src/cli/program.ts";
-import type { Manifest } from "../../src/runs/manifest.ts";
+import type { Manifest } from "../../src/loading/manifest.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { imported } from "../imported.ts";
 import { describeWithRecording } from "../recordings.ts";

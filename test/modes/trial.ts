@@ -5,7 +5,7 @@ import type { Luck } from "../../src/backtest/luck/luck.ts";
 import type { CandleBacktest } from "../../src/backtest/parity/bar-session.ts";
 import type { Parity } from "../../src/backtest/parity/parity.ts";
 import type { CandleStress } from "../../src/backtest/stress/run-stress.ts";
-import type { FillRow } from "../../src/runs/summary/session-results.ts";
+import type { FillRow } from "../../src/results/summary/session-results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { modelFlags } from "../advice/served-model.ts";
 import type { Started, Workplace } from "../e2e/command-line.ts";

@@ -1,7 +1,7 @@
 // A broker changes the shares of an account without a fill, while their price moves the other way.
 import { expect, test } from "vitest";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
-import { blocksOf } from "../../src/trading/desk-blocks.ts";
+import { blocksOf } from "../../src/desk-host/desk-blocks.ts";
 import { OrderRig } from "./order-rig.ts";
 
 /** It holds 2 shares at 3,000, with a stop 2% away and a target 5% away. */

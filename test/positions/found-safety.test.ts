@@ -1,6 +1,6 @@
 // Fixed cases beside those that `random-safety.test.ts` draws.
 import { expect, test } from "vitest";
-import { blocksOf } from "../../src/trading/desk-blocks.ts";
+import { blocksOf } from "../../src/desk-host/desk-blocks.ts";
 import { waitingOf, waitingText } from "../../src/live/desk/holdings-status.ts";
 import { Side } from "../../src/model/side.ts";
 import { LOTS, SafetyStage } from "./safety/safety-stage.ts";

@@ -1,5 +1,5 @@
 // A desk tells a trade's profit in three places, which must agree.
-import { sessionRecord } from "../../src/runs/performance/sources/session-record.ts";
+import { sessionRecord } from "../../src/results/performance/sources/session-record.ts";
 import { demand } from "./judge/evidence.ts";
 import type { SimulatedDesk } from "./simulated-desk.ts";
 

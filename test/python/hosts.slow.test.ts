@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { remoteOf, type RemoteRequest } from "../../src/agents/strategy/remote/remote-protocol.ts";
-import { pythonAgent } from "../../src/runs/python/python-agent.ts";
-import { pythonService } from "../../src/runs/python/python-service.ts";
+import { pythonAgent } from "../../src/loading/python/python-agent.ts";
+import { pythonService } from "../../src/loading/python/python-service.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { extent } from "../../src/testing/extent.ts";

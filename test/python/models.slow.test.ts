@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { checkPythonFile } from "../../src/runs/python/python-agent.ts";
+import { checkPythonFile } from "../../src/loading/python/python-agent.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

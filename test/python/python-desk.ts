@@ -1,8 +1,8 @@
 import { onTestFinished } from "vitest";
 import { messageOf } from "../../src/agents/guard/isolation.ts";
 import type { RemoteQuestion, RemoteRequest } from "../../src/agents/strategy/remote/remote-protocol.ts";
-import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
-import { pythonAgent } from "../../src/runs/python/python-agent.ts";
+import { AwaitedPython } from "../../src/loading/python/awaited-python.ts";
+import { pythonAgent } from "../../src/loading/python/python-agent.ts";
 import { CandleDesk, type CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import type { Prices } from "../../src/testing/strategy-hosts.ts";
 

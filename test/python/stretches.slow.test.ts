@@ -8,9 +8,9 @@ import { BarPort } from "../../src/backtest/host/bar-port.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import type { BacktestOptions, BacktestRecord } from "../../src/backtest/run-backtest.ts";
 import type { Bars } from "../../src/data/bar-types.ts";
-import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
-import { PipeChannel } from "../../src/runs/python/pipe-channel.ts";
-import { pythonAgent } from "../../src/runs/python/python-agent.ts";
+import { AwaitedPython } from "../../src/loading/python/awaited-python.ts";
+import { PipeChannel } from "../../src/loading/python/pipe-channel.ts";
+import { pythonAgent } from "../../src/loading/python/python-agent.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { Workplace } from "../e2e/command-line.ts";
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
-import { loadFiles } from "../../src/runs/inputs/load-files.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
+import { loadFiles } from "../../src/loading/inputs/load-files.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 import { imported } from "../imported.ts";

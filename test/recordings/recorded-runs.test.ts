@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { loadFiles } from "../../src/runs/inputs/load-files.ts";
-import type { LoadedFiles } from "../../src/runs/inputs/load-files.ts";
+import { loadFiles } from "../../src/loading/inputs/load-files.ts";
+import type { LoadedFiles } from "../../src/loading/inputs/load-files.ts";
 import type { Recorded } from "../../src/runs/record-run.ts";
-import type { Summary } from "../../src/runs/summary/summary.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 import { RunsFolder, replay } from "../../src/testing/recorded-run.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";

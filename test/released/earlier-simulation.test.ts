@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from "vitest";
 import { EDITION } from "../../src/core/edition.ts";
 import { RecordedSource } from "../../src/dashboard/recorded-source.ts";
 import { CHECKPOINT_EVENTS } from "../../src/kernel/journal-port.ts";
-import { storedTable } from "../../src/runs/kinds/stored-table.ts";
+import { storedTable } from "../../src/results/kinds/stored-table.ts";
 import { readOutline } from "../../src/runs/replay-run.ts";
 import { EntryKind } from "../../src/store/journal/entry-kind.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";

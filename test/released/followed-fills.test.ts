@@ -3,8 +3,8 @@ import { appendFileSync, cpSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { FillFollower } from "../../src/cli/inspect/export-follow.ts";
-import { PAPER_RUN_FILE } from "../../src/runs/kinds/run-files.ts";
-import type { FillRow } from "../../src/runs/summary/session-results.ts";
+import { PAPER_RUN_FILE } from "../../src/results/kinds/run-files.ts";
+import type { FillRow } from "../../src/results/summary/session-results.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

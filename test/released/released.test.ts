@@ -19,7 +19,7 @@ import { prepareDesk } from "../../src/world/desk/standalone-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { checkParity } from "../../src/backtest/parity/parity.ts";
-import { checkTape } from "../../src/backtest/parity/session-tape.ts";
+import { checkTape } from "../../src/runs/tapes/session-tape.ts";
 import { EDITION } from "../../src/core/edition.ts";
 
 const HERE = import.meta.dirname;

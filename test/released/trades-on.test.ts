@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 
 import { checkParity } from "../../src/backtest/parity/parity.ts";
-import { checkTape } from "../../src/backtest/parity/session-tape.ts";
+import { checkTape } from "../../src/runs/tapes/session-tape.ts";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../src/core/units.ts";
 import { parseClientOrderId } from "../../src/desk/execution/client-order-id.ts";
@@ -16,7 +16,7 @@ import { DeskJournalFile } from "../../src/live/standby/desk-journal-file.ts";
 import { RecordKind } from "../../src/model/record.ts";
 import { Side } from "../../src/model/side.ts";
 import { structuredRecords } from "../../src/model/structured.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { connect } from "../../src/store/desk-journal/journal-database.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import { Workplace } from "../e2e/command-line.ts";

@@ -4,9 +4,9 @@ import { NS_PER_MINUTE, NS_PER_SECOND } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { loadSubject } from "../../src/lab/realism/simulated-day.ts";
 import { World } from "../../src/world/world.ts";
-import { shadesOf } from "../../src/runs/report/shades.ts";
-import { headlineSections } from "../../src/runs/report/timeline-sections.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { shadesOf } from "../../src/results/report/shades.ts";
+import { headlineSections } from "../../src/results/report/timeline-sections.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 
 test("summary and charts show the headlines so far, and the price moved as it says", async () => {
   const { scenario } = await loadSubject(1);

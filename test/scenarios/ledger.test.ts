@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { NS_PER_SECOND } from "../../src/core/units.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 import { replay, RunsFolder } from "../../src/testing/recorded-run.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 

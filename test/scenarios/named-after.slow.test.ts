@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { pairedDifference } from "../../src/runs/performance/statistics/estimate.ts";
-import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
-import { type Summary, summarize } from "../../src/runs/summary/summary.ts";
+import { pairedDifference } from "../../src/results/performance/statistics/estimate.ts";
+import { readScenario } from "../../src/loading/inputs/read-scenario.ts";
+import { type Summary, summarize } from "../../src/results/summary/summary.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
 import { World } from "../../src/world/world.ts";
 

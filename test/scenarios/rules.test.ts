@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 
 import { NS_PER_MINUTE } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 import { RULE_KINDS } from "../../src/market/rules/registry.ts";
 import { RunsFolder, replay } from "../../src/testing/recorded-run.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";

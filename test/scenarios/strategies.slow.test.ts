@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { flyScenario } from "../../src/lab/study/fly-scenario.ts";
-import { eventsOf } from "../../src/runs/events/event-stream.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { eventsOf } from "../../src/results/events/event-stream.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 import type { Trial } from "../../src/testing/strategy-markets.ts";
 import { strategyScenario } from "../../src/testing/strategy-markets.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { loadFiles } from "../../src/runs/inputs/load-files.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { loadFiles } from "../../src/loading/inputs/load-files.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 

@@ -4,7 +4,7 @@ import { defineAgent } from "../../src/agents/define-agent.ts";
 import type { AgentFactory } from "../../src/agents/port.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { Outside } from "../../src/kernel/outside.ts";
-import { loadScriptServices } from "../../src/runs/inputs/load-services.ts";
+import { loadScriptServices } from "../../src/loading/inputs/load-services.ts";
 import { deskOf, FLAT, spentOf } from "../advice/advised-desk.ts";
 import { closeOf, failuresOf } from "../strategies/script.ts";
 

@@ -8,9 +8,9 @@ import { Side } from "../../src/model/side.ts";
 import { BlockNews } from "../../src/live/alerts/block-news.ts";
 import { statusOf } from "../../src/live/desk/desk-status.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
-import { closeOperation } from "../../src/trading/close-position.ts";
-import { blocksOf } from "../../src/trading/desk-blocks.ts";
-import { giveUpOperation } from "../../src/trading/give-up.ts";
+import { closeOperation } from "../../src/desk-host/close-position.ts";
+import { blocksOf } from "../../src/desk-host/desk-blocks.ts";
+import { giveUpOperation } from "../../src/desk-host/give-up.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 
 type Step = (rig: UnattendedDesk) => unknown;

@@ -10,7 +10,7 @@ import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { scenarioOf } from "../../src/testing/scenario-text.ts";
 import { flyScenario } from "../../src/lab/study/fly-scenario.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 

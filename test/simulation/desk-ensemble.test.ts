@@ -1,18 +1,15 @@
 import { describe, expect, test } from "vitest";
 
 import type { AgentFactory, NewOrder } from "../../src/agents/port.ts";
-import {
-  crossMarketArbitrage,
-  defaultArbitrageParameters,
-} from "../../src/agents/strategies/cross-market-arbitrage.ts";
-import { defaultMarketMakingParameters, marketMaking } from "../../src/agents/strategies/market-making.ts";
+import { crossMarketArbitrage, defaultArbitrageParameters } from "../../src/agents/built-in/cross-market-arbitrage.ts";
+import { defaultMarketMakingParameters, marketMaking } from "../../src/agents/built-in/market-making.ts";
 import { UserError } from "../../src/core/errors.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import type { Act } from "../../src/testing/desk/scripted-agent.ts";
 import { hearing, quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import type { ScenarioSections } from "../../src/testing/scenario-text.ts";
 import { scenarioOf, VENUE } from "../../src/testing/scenario-text.ts";
-import { HELD_ORDERS_MAX } from "../../src/trading/agents/netted-orders.ts";
+import { HELD_ORDERS_MAX } from "../../src/desk-host/agents/netted-orders.ts";
 import { World } from "../../src/world/world.ts";
 
 /** Agents on a desk, and a maker that quotes 99,990 to 100,010. `spare` belongs to the strategy `ann`. */

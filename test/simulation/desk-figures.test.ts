@@ -12,7 +12,7 @@ import { DeskMetrics } from "../../src/live/metrics/desk-metrics.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { STRATEGY_STATES } from "../../src/desk/model/strategy-state.ts";
 import { deskAgents, deskView } from "../../src/runs/dashboard/desk-view.ts";
-import { valueFill, watchFills } from "../../src/runs/events/desk-fills.ts";
+import { valueFill, watchFills } from "../../src/results/events/desk-fills.ts";
 import { AGENT_FILE, UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { TroubledAccount } from "../positions/troubled-account.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 
 import { NS_PER_MINUTE } from "../../src/core/units.ts";
-import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
+import { readScenario } from "../../src/loading/inputs/read-scenario.ts";
 import { TwoProcesses } from "../../src/testing/desk/two-processes.ts";
 import { CHECKPOINT_ENTRIES_MIN, DeskMemory } from "../../src/desk/journal/desk-memory.ts";
 

@@ -7,9 +7,9 @@ import type { Kill } from "../../src/desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../src/desk/monitor/volatility-halts.ts";
 import { rowsOf } from "../../src/desk/risk/scope.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { deskScenarioText } from "../../src/testing/desk/desk-scenario-text.ts";
-import type { Desk } from "../../src/trading/desk.ts";
+import type { Desk } from "../../src/desk-host/desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 

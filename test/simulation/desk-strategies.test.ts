@@ -9,7 +9,7 @@ import { deskWorld } from "../../src/testing/desk/desk-world.ts";
 import type { Act } from "../../src/testing/desk/scripted-agent.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { VENUE } from "../../src/testing/scenario-text.ts";
-import type { Desk } from "../../src/trading/desk.ts";
+import type { Desk } from "../../src/desk-host/desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 

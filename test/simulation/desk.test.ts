@@ -9,8 +9,8 @@ import type { MarketEvent } from "../../src/desk/model/market-event.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { Reason } from "../../src/model/reason.ts";
 import { Side } from "../../src/model/side.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
-import type { Desk } from "../../src/trading/desk.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
+import type { Desk } from "../../src/desk-host/desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 

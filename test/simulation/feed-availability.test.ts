@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 
 const percentOf = ({ desk }: UnattendedDesk): number => summarizeDesk(desk).feeds[0].availabilityPercent;

@@ -12,7 +12,7 @@ import { RecordKind } from "../../src/model/record.ts";
 import { readStructured, structuredRecords } from "../../src/model/structured.ts";
 import { deskScenario, factoriesOf } from "../../src/testing/desk/desk-world.ts";
 import { scripted } from "../../src/testing/desk/scripted-agent.ts";
-import type { OpenVenue } from "../../src/trading/venue-adapter.ts";
+import type { OpenVenue } from "../../src/desk-host/venue-adapter.ts";
 import { prepareDesk, StandaloneDesk } from "../../src/world/desk/standalone-desk.ts";
 
 const CASH = 1_000_000_000n;

@@ -9,8 +9,8 @@ import { World } from "../../src/world/world.ts";
 import { DashboardFeed } from "../../src/runs/dashboard/feed.ts";
 import type { RunStatus } from "../../src/runs/dashboard/state.ts";
 import { fly } from "../../src/runs/flight.ts";
-import { incidentSections } from "../../src/runs/report/timeline-sections.ts";
-import { summarize } from "../../src/runs/summary/summary.ts";
+import { incidentSections } from "../../src/results/report/timeline-sections.ts";
+import { summarize } from "../../src/results/summary/summary.ts";
 
 /** A ring of four places, without a desk. */
 function ring(faults = ""): World {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { Side } from "../../src/model/side.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
-import { blocksOf } from "../../src/trading/desk-blocks.ts";
+import { blocksOf } from "../../src/desk-host/desk-blocks.ts";
 
 const LOT_UNITS = 1e4;
 const USDT_UNITS = 1e6;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
-import { median } from "../../src/agents/swarm/distrust/aggregate.ts";
-import { PeerScreen } from "../../src/agents/swarm/distrust/peer-screen.ts";
+import { median } from "../../src/agents/peers/distrust/aggregate.ts";
+import { PeerScreen } from "../../src/agents/peers/distrust/peer-screen.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { extent } from "../../src/testing/extent.ts";
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 
 import type { AgentHandlers, RunningAgent } from "../../src/agents/port.ts";
-import { messageType } from "../../src/agents/swarm/peers/message-type.ts";
-import type { PeerMessage } from "../../src/agents/swarm/peers/peer-port.ts";
+import { messageType } from "../../src/agents/peers/message-type.ts";
+import type { PeerMessage } from "../../src/agents/peers/peer-port.ts";
 import type { UserError } from "../../src/core/errors.ts";
 import { NS_PER_MILLISECOND as MS } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { summarizePeers } from "../../src/runs/summary/peers-summary.ts";
-import type { PeersSummary } from "../../src/runs/summary/peers-summary.ts";
+import { summarizePeers } from "../../src/results/summary/peers-summary.ts";
+import type { PeersSummary } from "../../src/results/summary/peers-summary.ts";
 import type { ScenarioSections } from "../../src/testing/scenario-text.ts";
 import { scenarioOf } from "../../src/testing/scenario-text.ts";
 import { World } from "../../src/world/world.ts";

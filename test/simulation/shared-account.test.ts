@@ -6,8 +6,8 @@ import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { Side } from "../../src/model/side.ts";
 import { differencesOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
-import { attributeFills } from "../../src/runs/performance/sources/session-fills.ts";
-import { giveUpOperation } from "../../src/trading/give-up.ts";
+import { attributeFills } from "../../src/results/performance/sources/session-fills.ts";
+import { giveUpOperation } from "../../src/desk-host/give-up.ts";
 import { alertLine, alertMessage } from "../../src/live/alerts/alert-message.ts";
 
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;

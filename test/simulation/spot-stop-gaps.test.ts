@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
-import { exitReasonOf } from "../../src/trading/agents/fill-details.ts";
+import { exitReasonOf } from "../../src/desk-host/agents/fill-details.ts";
 
 const OWNERS_LOTS = 50_000;
 const ENTRY = { side: "buy", qtyLots: 1_000, priceTicks: 299_000, exits: { stopTicks: 297_000 } } as const;

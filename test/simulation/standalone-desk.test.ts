@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import { KILL_GRADES } from "../../src/desk/model/kill-grade.ts";
-import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
+import { readScenario } from "../../src/loading/inputs/read-scenario.ts";
 import { DeskAction, deskOperation, journalChange, sessionChange } from "../../src/model/desk-control.ts";
 import { TwoProcesses } from "../../src/testing/desk/two-processes.ts";
 

@@ -5,7 +5,7 @@ import type { AgentFactory } from "../../src/agents/port.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import type { CandleBacktest } from "../../src/backtest/parity/bar-session.ts";
 import { BarSession } from "../../src/backtest/parity/bar-session.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { closeOf, scripted } from "./script.ts";

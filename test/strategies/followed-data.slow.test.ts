@@ -11,7 +11,7 @@ import { SeriesAnswers, WAITING_ROWS_MAX } from "../../src/data/followed/series-
 import { SeriesFile } from "../../src/data/followed/series-file.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { BAR_MS, START_MS } from "../../src/testing/strategy-hosts.ts";
-import type { HistoryQuestion, NewsQuestion } from "../../src/trading/own-data/own-data-service.ts";
+import type { HistoryQuestion, NewsQuestion } from "../../src/desk-host/own-data/own-data-service.ts";
 import { closeOf, failuresOf } from "./script.ts";
 
 /** Times are in bars since the start. */

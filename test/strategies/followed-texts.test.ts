@@ -10,7 +10,7 @@ import { SeriesFile } from "../../src/data/followed/series-file.ts";
 import { TextSubscription } from "../../src/data/followed/text-answers.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { BAR_MS, START_MS } from "../../src/testing/strategy-hosts.ts";
-import type { HistoryQuestion, NewsQuestion } from "../../src/trading/own-data/own-data-service.ts";
+import type { HistoryQuestion, NewsQuestion } from "../../src/desk-host/own-data/own-data-service.ts";
 import { fileOf } from "../data/files.ts";
 import { closeOf, failuresOf } from "./script.ts";
 

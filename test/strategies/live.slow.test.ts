@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { afterAll, test } from "vitest";
 import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts";
 import type { Parity } from "../../src/backtest/parity/parity.ts";
-import type { FillRow } from "../../src/runs/summary/session-results.ts";
+import type { FillRow } from "../../src/results/summary/session-results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { type TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";

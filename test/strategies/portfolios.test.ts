@@ -5,7 +5,7 @@ import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import type { BacktestRecord } from "../../src/backtest/run-backtest.ts";
 import { openBacktest, runBacktest } from "../../src/backtest/run-backtest.ts";
 import { joinFolds } from "../../src/backtest/sweep/walk-forward.ts";
-import { writeResults } from "../../src/runs/report/results/write-results.ts";
+import { writeResults } from "../../src/results/report/results/write-results.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { BAR_MS, inBacktest, START_MS } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";

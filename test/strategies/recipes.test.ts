@@ -11,7 +11,7 @@ import type { RunningAgent } from "../../src/agents/port.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { HOUR_MS } from "../../src/core/bar-interval.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
-import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../src/loading/inputs/agent-modules.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { inBacktest, START_MS } from "../../src/testing/strategy-hosts.ts";
 import { examplesOf } from "../manual-examples.ts";

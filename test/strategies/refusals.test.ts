@@ -5,7 +5,7 @@ import { blockText } from "../../src/desk/model/block-kinds.ts";
 import type { OutgoingOrder, VenueRefusal } from "../../src/desk/model/venue-port.ts";
 import { STRATEGY_STATES } from "../../src/desk/model/strategy-state.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
-import { blocksOf } from "../../src/trading/desk-blocks.ts";
+import { blocksOf } from "../../src/desk-host/desk-blocks.ts";
 import { type Call, PERP, PairRig } from "../hedges/pair-rig.ts";
 
 const OVERLOADED = { reason: "overloaded", isRetryable: true, isOrdinary: true, words: "-1008 Request throttled" };

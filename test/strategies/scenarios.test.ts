@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { unixMsOf } from "../../src/core/iso-time.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { withBarDesks } from "../../src/runs/inputs/bar-desks.ts";
+import { withBarDesks } from "../../src/loading/inputs/bar-desks.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { Summary } from "../../src/runs/summary/summary.ts";
+import type { Summary } from "../../src/results/summary/summary.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { CLOCK, follower } from "./members.ts";
 

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { DeskNews } from "../../src/live/alerts/desk-news.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
-import { MemberCurves } from "../../src/runs/performance/sources/member-curves.ts";
-import { TrackRecorder } from "../../src/runs/performance/track-recorder.ts";
-import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { MemberCurves } from "../../src/results/performance/sources/member-curves.ts";
+import { TrackRecorder } from "../../src/results/performance/track-recorder.ts";
+import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { START_MS, SwarmRig } from "./swarm-rig.ts";
 
 test("the daily message has a line for each member", () => {

@@ -1,6 +1,6 @@
 // Tables in real Python processes, on a live desk in simulated time.
 import { expect, test, vi } from "vitest";
-import { pythonAgent } from "../../src/runs/python/python-agent.ts";
+import { pythonAgent } from "../../src/loading/python/python-agent.ts";
 import type { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { BAR_MS, inBacktest, type Prices, START_MS } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { sweep } from "../../src/api/lab.ts";
 import type { SweepSummary } from "../../src/backtest/sweep/sweep-output.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
+import { AwaitedPython } from "../../src/loading/python/awaited-python.ts";
 import { daysCsv } from "../data/files.ts";
 import { Workplace } from "../e2e/command-line.ts";
 

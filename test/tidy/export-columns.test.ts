@@ -7,5 +7,5 @@ import { RecordKind } from "../../src/model/record.ts";
 // has no column, and then no run can be exported.
 test("every kind of record can be exported", async () => {
   expect(Object.keys(RECORD_FIELDS).toSorted()).toEqual(Object.keys(RecordKind).toSorted());
-  await expect(import("../../src/runs/events/record-decoder.ts")).resolves.toHaveProperty("decodeRecord");
+  await expect(import("../../src/results/events/record-decoder.ts")).resolves.toHaveProperty("decodeRecord");
 });

@@ -104,14 +104,14 @@ function findMark({ pattern, allowedIn }: ForbiddenMark, path: string, text: str
 const OTHER_READERS = {
   "the package's own files, or a run's report": [
     "chain/local/deploy-uniswap",
-    "runs/manifest",
-    "runs/report/report",
+    "loading/manifest",
+    "results/report/report",
     "dashboard/files",
   ],
   "/proc": [
-    "runs/python/pipe-channel",
-    "runs/watchdog/main-thread-time",
-    "runs/watchdog/related-processes",
+    "loading/python/pipe-channel",
+    "loading/watchdog/main-thread-time",
+    "loading/watchdog/related-processes",
     "store/desk-journal/process-identity",
   ],
   "our own child process, or a terminal": [

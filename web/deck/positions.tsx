@@ -7,7 +7,7 @@ import type { Money } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 import { Holdings } from "./holdings.tsx";
 import { Profit } from "../parts/figures.tsx";
-import { roundedProfit } from "../../src/runs/summary/desk-profit.ts";
+import { roundedProfit } from "../../src/results/summary/desk-profit.ts";
 import { paced } from "../session/paced.tsx";
 
 const [HEADINGS_PX, ROW_PX, ROWS_SHOWN] = [25, 42, 3.5];

@@ -1,9 +1,9 @@
 import { countText, labelText, withTrueMinus } from "../format.ts";
 import { Panel } from "../parts/panel.tsx";
-import type { ResultSummary } from "../../src/runs/performance/result-summary.ts";
-import type { Finding } from "../../src/runs/performance/track-record.ts";
+import type { ResultSummary } from "../../src/results/performance/result-summary.ts";
+import type { Finding } from "../../src/model/finding.ts";
 import type { ReactNode } from "react";
-import { findingText } from "../../src/runs/performance/findings/finding-text.ts";
+import { findingText } from "../../src/results/performance/findings/finding-text.ts";
 
 /** The heaviest doubts, with all other findings folded below them. */
 export function DoubtsPanel({ summary }: { summary: ResultSummary }): ReactNode {

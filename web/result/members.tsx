@@ -5,8 +5,8 @@ import { Profit, Swatch } from "../parts/figures.tsx";
 import { Panel } from "../parts/panel.tsx";
 import { SeriesChart } from "../parts/series-chart.tsx";
 import { type Column, Table } from "../parts/table.tsx";
-import { numberText, percentText, signed } from "../../src/runs/performance/figure-text.ts";
-import type { MemberResult } from "../../src/runs/performance/member-results.ts";
+import { numberText, percentText, signed } from "../../src/core/figure-text.ts";
+import type { MemberResult } from "../../src/results/performance/member-results.ts";
 import { type ReactNode, useMemo } from "react";
 import type UPlot from "uplot";
 

@@ -7,7 +7,7 @@ import { SeriesChart } from "../parts/series-chart.tsx";
 import { DoubtsPanel, toneOf } from "./doubts.tsx";
 import { MemberCurvesPanel, MembersPanel } from "./members.tsx";
 import type { RunResult } from "../../src/runs/dashboard/protocol.ts";
-import type { ResultSummary } from "../../src/runs/performance/result-summary.ts";
+import type { ResultSummary } from "../../src/results/performance/result-summary.ts";
 import { type ReactNode, useMemo } from "react";
 import type UPlot from "uplot";
 

@@ -5,7 +5,7 @@ import { FactList, Profit } from "../parts/figures.tsx";
 import { Empty, Panel, Tabs } from "../parts/panel.tsx";
 import { Candles } from "./trade-chart.tsx";
 import { exitReasonText } from "../../src/runs/dashboard/trades/exit-reason-text.ts";
-import type { RoundTrip } from "../../src/runs/performance/track-record.ts";
+import type { RoundTrip } from "../../src/results/performance/track-record.ts";
 import type { Candle, ShownTrade, TradeChart } from "../../src/runs/dashboard/trades/trade-views.ts";
 import type { ReactNode } from "react";
 import { candleAt, priceBeforeSplit } from "./lines.ts";

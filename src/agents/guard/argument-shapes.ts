@@ -10,8 +10,8 @@ import type { OrderTerms } from "../hosted-agent.ts";
 import type { DecimalOrder } from "../new-order.ts";
 import type { AskOptions, FeedOptions, OtherLeg } from "../port.ts";
 import { byKind, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
-import { LABEL } from "../swarm/peers/peer-codec.ts";
-import type { NewPeerMessage } from "../swarm/peers/peer-port.ts";
+import { LABEL } from "../peers/peer-codec.ts";
+import type { NewPeerMessage } from "../peers/peer-port.ts";
 import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/command.ts";
 import type { Shape } from "./shape.ts";
 

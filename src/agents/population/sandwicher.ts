@@ -3,7 +3,7 @@ import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/comman
 import type { PendingSwap } from "../pending-swap.ts";
 import { pendingSwapOf, pendingTopic } from "../pending-swap.ts";
 import type { Agent, AgentFactory, Fill, OrderEvent } from "../port.ts";
-import { endsOrder } from "../strategies/parts/taker.ts";
+import { endsOrder } from "../built-in/parts/taker.ts";
 import { toLots, toTicks } from "./quantise.ts";
 
 export interface SandwicherParameters {

@@ -3,7 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { SideName } from "../../model/side.ts";
 import type { Quote, RunningAgent } from "../port.ts";
-import { midOf } from "../strategies/parts/taker.ts";
+import { midOf } from "../built-in/parts/taker.ts";
 import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
 import type { Action } from "./action-space.ts";
 import type { OrderSlot } from "./order-slot.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { midOf } from "../strategies/parts/taker.ts";
+import { midOf } from "../built-in/parts/taker.ts";
 import { bookHandlers, bookObservations, bookSettings, type BookTask } from "./book-task.ts";
 import { OrderSlot } from "./order-slot.ts";
 import { lotCount, nanosOf } from "./task-settings.ts";

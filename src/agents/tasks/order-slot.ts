@@ -2,7 +2,7 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import type { SideName } from "../../model/side.ts";
 import type { Market } from "../market.ts";
 import type { Agent, Fill, OrderEvent } from "../port.ts";
-import { endsOrder } from "../strategies/parts/taker.ts";
+import { endsOrder } from "../built-in/parts/taker.ts";
 
 interface Wish {
   /** Undefined for a market order. */

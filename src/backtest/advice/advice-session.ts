@@ -10,8 +10,8 @@ import type { DecisionEvent } from "../../agents/decision-event.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { DECISIONS_FILE, stepLine } from "../../runs/decisions/decision-file.ts";
-import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
-import { moneyText, plural } from "../../runs/performance/figure-text.ts";
+import { adviceSettingsOf } from "../../loading/inputs/advice-options.ts";
+import { moneyText, plural } from "../../core/figure-text.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import {
   CACHE_FILE,

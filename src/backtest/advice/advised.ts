@@ -5,7 +5,7 @@ import type { Outcome } from "../../agents/advice/question.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { UserError } from "../../core/errors.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import { advisersIn } from "../../agents/strategy/bar-settings.ts";
 
 export interface NamedAdviser {

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 
 import type { Outcome } from "../../agents/advice/question.ts";
 import { assert } from "../../core/assert.ts";
-import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
+import { loadFreshModule } from "../../loading/inputs/agent-modules.ts";
 import { withConsole } from "../host/agent-console.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";

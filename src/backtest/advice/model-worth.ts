@@ -1,15 +1,15 @@
 // Whether a model has added anything to a fixed answer: the figures, the verdict and its words.
 import { DAY_MS, HOUR_MS, WEEK_MS } from "../../core/bar-interval.ts";
-import { percentText, plural, signed } from "../../runs/performance/figure-text.ts";
-import { estimate, sideOf } from "../../runs/performance/statistics/estimate.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { percentText, plural, signed } from "../../core/figure-text.ts";
+import { estimate, sideOf } from "../../results/performance/statistics/estimate.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import { type Dice, isGapBeyondDice, rangeText } from "../repeat/dice.ts";
 import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import { type FixedAnswers, fixedText } from "./fixed-answers.ts";
 import { dayText } from "../../data/time/time-zones.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 
 const STEPS_MS = { week: WEEK_MS, day: DAY_MS, hour: HOUR_MS, minute: 60_000 } as const;
 /** A shorter run is divided into shorter steps. */

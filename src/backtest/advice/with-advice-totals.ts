@@ -1,5 +1,5 @@
-import { adviserCaveats, advisersTable, adviserSummaries } from "../../runs/performance/findings/advisers.ts";
-import { DecisionLog } from "../../trading/decision-log.ts";
+import { adviserCaveats, advisersTable, adviserSummaries } from "../../results/performance/findings/advisers.ts";
+import { DecisionLog } from "../../desk-host/decision-log.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
 import { advisersOf } from "./advised.ts";
 import type { Asking } from "../host/bar-mail.ts";

@@ -1,8 +1,8 @@
 import { formatDuration } from "../../core/duration.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import { type Period, type RecordedBook, wholePeriodsOf } from "./recorded-book.ts";
 
 /** Recordings of several markets never begin or end at quite the same time. */

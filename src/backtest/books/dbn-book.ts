@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { namesText } from "../../core/names-text.ts";
 import { UserError } from "../../core/errors.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
 import { dataFinding } from "../../data/checks/data-findings.ts";
 import { importRecording, isRecording } from "../../data/recordings/import-recording.ts";

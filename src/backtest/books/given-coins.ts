@@ -4,7 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { snapToWhole } from "../../core/nearly-whole.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import { moneyText } from "../../runs/performance/figure-text.ts";
+import { moneyText } from "../../core/figure-text.ts";
 import type { Holding } from "../portfolio/holding.ts";
 import type { Stage } from "../engine/stage.ts";
 import { firstMidTicks, isSpotBook } from "./staged-books.ts";

@@ -1,5 +1,5 @@
 import { firstFrom } from "../../core/first-from.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
 import type { Overview } from "./candle-table.ts";
 
 /** The rows of `ChartIndex.points`. A member's profit is that of the last day that has closed. */

@@ -2,7 +2,7 @@
 import { firstFrom } from "../../core/first-from.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { withAllRows } from "../engine/bar-cursor.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 

@@ -1,4 +1,5 @@
-import type { Finding, LimitedRerun, MemberTrack } from "../../runs/performance/track-record.ts";
+import type { LimitedRerun, MemberTrack } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { LayerRow } from "../layers/compare-layers.ts";
 
 /** One step of checking a backtest. */

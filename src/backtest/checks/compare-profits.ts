@@ -1,10 +1,11 @@
 // The checks that ask whether the profit holds under another assumption. Under a budget they compare the start of both runs.
 import { firstFrom } from "../../core/first-from.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { EquityPath } from "../../runs/performance/equity-path.ts";
-import { numberText } from "../../runs/performance/figure-text.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
+import { EquityPath } from "../../results/performance/equity-path.ts";
+import { numberText } from "../../core/figure-text.ts";
+import { netProfit } from "../../results/performance/performance.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
 import { BUDGET_ADVICE } from "./budget.ts";
 import type { CheckSubject } from "./subject.ts";

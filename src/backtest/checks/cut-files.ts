@@ -4,11 +4,11 @@ import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseInstant } from "../../store/import/instant-text.ts";
-import { Calendar } from "../../runs/performance/calendar.ts";
-import { runningOwner } from "../../runs/watchdog/watched-call.ts";
+import { Calendar } from "../../core/calendar.ts";
+import { runningOwner } from "../../loading/watchdog/watched-call.ts";
 import { unixMs } from "../../data/formats/field-text.ts";
-import { PYTHON_FILES } from "../../runs/python/awaited-python.ts";
-import { SCRATCH_PREFIX } from "../../runs/python/posted-requests.ts";
+import { PYTHON_FILES } from "../../loading/python/awaited-python.ts";
+import { SCRATCH_PREFIX } from "../../loading/python/posted-requests.ts";
 import { holdsSeries } from "./unseen-data.ts";
 
 const TABLE_NAME = /\.(?:csv|tsv|txt|json|ndjson|jsonl)(?:\.gz)?$/i;

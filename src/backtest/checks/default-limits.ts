@@ -1,13 +1,14 @@
 // A backtest cannot know whether a person would resume a desk that its loss limits have stopped, so it shows both results.
 import { UserError } from "../../core/errors.ts";
 import { LOSS_KINDS, LOSS_LIMITS, type LimitTexts, type LossKind } from "../../desk/model/limits.ts";
-import { percentText, signed } from "../../runs/performance/figure-text.ts";
-import { withPairsJoined } from "../../runs/performance/hedged-trades.ts";
-import { headlineFigures } from "../../runs/performance/headline-figures.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import { resultsOf } from "../../runs/performance/results.ts";
-import type { Finding, LimitedRerun, TrackRecord } from "../../runs/performance/track-record.ts";
-import { ReportClock } from "../../runs/report/results/clock.ts";
+import { percentText, signed } from "../../core/figure-text.ts";
+import { withPairsJoined } from "../../results/performance/hedged-trades.ts";
+import { headlineFigures } from "../../results/performance/headline-figures.ts";
+import { netProfit } from "../../results/performance/performance.ts";
+import { resultsOf } from "../../results/performance/results.ts";
+import type { LimitedRerun, TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
+import { ReportClock } from "../../results/report/results/clock.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import { resultHash } from "../orders/order-tape.ts";
 

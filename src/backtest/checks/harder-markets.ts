@@ -1,8 +1,8 @@
 // What a maker would have earned if its two least certain assumptions were worse: its latency, and its place in the queue.
 import { UserError } from "../../core/errors.ts";
-import { moneyText, numberText, signed } from "../../runs/performance/figure-text.ts";
-import { isMaker } from "../../runs/performance/maker/maker-result.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import { moneyText, numberText, signed } from "../../core/figure-text.ts";
+import { isMaker } from "../../results/performance/maker/maker-result.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
 import { latencyText, type MarketModel, withLatency } from "../layers/market-layers.ts";
 import type { Check, CheckOutcome, HarderMarket } from "./check.ts";
 import { compareProfits, judgedChange } from "./compare-profits.ts";

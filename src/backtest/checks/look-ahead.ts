@@ -1,5 +1,5 @@
 import { UserError } from "../../core/errors.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import type { Checkpoint } from "../orders/order-tape.ts";
 import { DENSE_CHECKPOINTS, firstDifference, OrderTape } from "../orders/order-tape.ts";
@@ -10,7 +10,7 @@ import type { OutsideTest } from "./outside-tests.ts";
 import { namesText } from "../../core/names-text.ts";
 import { makingText, stampingText } from "../inputs/extra-data.ts";
 import { NewQuestion } from "../model-calls/answers.ts";
-import { findingText } from "../../runs/performance/findings/finding-text.ts";
+import { findingText } from "../../results/performance/findings/finding-text.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;

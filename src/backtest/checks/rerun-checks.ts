@@ -1,7 +1,8 @@
 import { UserError } from "../../core/errors.ts";
-import { percentText, plural } from "../../runs/performance/figure-text.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
+import { percentText, plural } from "../../core/figure-text.ts";
+import { netProfit } from "../../results/performance/performance.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { BUDGET_ADVICE } from "./budget.ts";
 import { compareProfits, judgedChange, skipsProfitChecks } from "./compare-profits.ts";
 import { checkLookAhead } from "./look-ahead.ts";

@@ -6,7 +6,7 @@ import type { RerunBudget } from "./budget.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import type { UnseenData } from "./unseen-data.ts";
 import type { UserError } from "../../core/errors.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { NewQuestion } from "../model-calls/answers.ts";
 import { ModelStop } from "../model-calls/model-stop.ts";
 

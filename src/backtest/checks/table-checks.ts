@@ -1,10 +1,10 @@
 // A table is checked by computing it again on what a desk would see, which needs no rerun.
 import { assert } from "../../core/assert.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { ComputedTables } from "../host/backtest-tables.ts";
 import { makingText } from "../inputs/extra-data.ts";
 import { BUDGET_ADVICE } from "./budget.ts";
-import { findingText } from "../../runs/performance/findings/finding-text.ts";
+import { findingText } from "../../results/performance/findings/finding-text.ts";
 
 /** The worst first. */
 const SEVERITIES = ["critical", "warning", "not checked", "note", "passed"] as const;

@@ -1,7 +1,7 @@
 import { isBuiltin } from "node:module";
 import { basename } from "node:path";
 
-import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
 import { strategySources } from "../replay/strategy-sources.ts";
 
 /** So many dates, or so many values in one list, are a series and no settings. */

@@ -1,9 +1,10 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import { namesText } from "../../core/names-text.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";
-import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import { heldAfter, heldAfterEach } from "../../results/performance/held-quantity.ts";
+import type { TrackFill } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { CheckSubject } from "./subject.ts";
 import { BUDGET_ADVICE, type RerunBudget } from "./budget.ts";
 

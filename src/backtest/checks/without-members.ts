@@ -1,6 +1,6 @@
 import { UserError } from "../../core/errors.ts";
-import { netProfit, performanceOf } from "../../runs/performance/performance.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { netProfit, performanceOf } from "../../results/performance/performance.ts";
+import type { Finding } from "../../model/finding.ts";
 import { BUDGET_ADVICE } from "./budget.ts";
 import type { Check, CheckOutcome } from "./check.ts";
 import type { CheckSubject } from "./subject.ts";

@@ -3,7 +3,7 @@ import { adjustInPlace, type Adjustment } from "../../agents/strategy/adjustment
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { stepsPerUnit } from "../../core/decimal.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import type { Calendar } from "../../runs/performance/calendar.ts";
+import type { Calendar } from "../../core/calendar.ts";
 import { barOrder, type TickBar } from "../bars/bar-order.ts";
 import { fitBand, keepClearOfLiquidation, type QuietBand } from "../bars/quiet-band.ts";
 import type { BarFacts } from "../../data/bar-types.ts";

@@ -1,4 +1,4 @@
-import { growthAt } from "../../runs/performance/statistics/risk-free.ts";
+import { growthAt } from "../../results/performance/statistics/risk-free.ts";
 
 /** Pays a yearly rate on an account's idle cash, for every calendar day. Money is in the account's currency. */
 export class CashInterest {

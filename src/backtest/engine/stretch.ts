@@ -1,7 +1,7 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { RateCursor } from "../../agents/strategy/paid-rates.ts";
 import type { QuietBars, SkippedBars } from "../../agents/strategy/strategy-port.ts";
-import { MARK_NUMBERS } from "../../runs/performance/track-recorder.ts";
+import { MARK_NUMBERS } from "../../results/performance/track-recorder.ts";
 import type { BarChunk } from "../../data/bar-types.ts";
 import { type Row, type BarCursor, barOfRow, closeOfRow } from "./bar-cursor.ts";
 import type { BarHost } from "../host/bar-host.ts";

@@ -1,5 +1,5 @@
 // What a backtest would wait for before its first decision, and where that wait ends, without playing the rest.
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import type { BarQuestion } from "../model-calls/answers.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
 import type { Asking, Pace } from "../host/bar-mail.ts";

@@ -13,7 +13,7 @@ import { joined } from "../../data/series/join-readings.ts";
 import type { NoRates } from "../../data/funding/rate-columns.ts";
 import { readFiles } from "../../data/formats/read-files.ts";
 import type { Reading } from "../../data/formats/readings.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { coinOf, Fit, fitOf, isMarketName, marketInName, mayBeTicker } from "./funding-names.ts";
 
 export type MarketFunding = Funding & { readonly symbol: string };

@@ -2,7 +2,8 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { BarFacts, Funding, RateOverrules } from "../../data/bar-types.ts";
 import { holesIn, holeText } from "../../data/funding/rate-checks.ts";
-import type { Finding, RoundTrip, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { RoundTrip, TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 
 /** Names the holes in the rates within a run's period. Only one in which a position was held has changed a payment. */

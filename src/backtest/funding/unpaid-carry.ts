@@ -2,8 +2,9 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { namesText } from "../../core/names-text.ts";
 import { isNamedForContracts } from "../../model/venue-kind.ts";
-import { moneyText, percentText } from "../../runs/performance/figure-text.ts";
-import type { Finding, TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
+import { moneyText, percentText } from "../../core/figure-text.ts";
+import type { TrackFill, TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { Funding } from "../../data/bar-types.ts";
 import { isMargined, type MarketTerms } from "../instruments/market-terms.ts";
 import type { BacktestSettings } from "../settings.ts";

@@ -1,5 +1,5 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
-import type { Calendar } from "../../runs/performance/calendar.ts";
+import type { Calendar } from "../../core/calendar.ts";
 import type { RealSeries } from "./real-series.ts";
 
 const known = new WeakMap<RealSeries, SeriesDays>();

@@ -1,6 +1,6 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 
 /** Ends the process of a strategy in Python, or those of a swarm's members. */
 export function closeProcesses(agent: AgentFactory<never>): void {

@@ -1,6 +1,6 @@
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
 import type { TradeResult } from "../../desk/model/trade-result.ts";
-import type { RoundTrip } from "../../runs/performance/track-record.ts";
+import type { RoundTrip } from "../../results/performance/track-record.ts";
 import type { BarFill } from "../bars/bar-order.ts";
 
 /** One market's rows of `trades.csv`, as its strategy knows them: a position that was rolled is one trade. */

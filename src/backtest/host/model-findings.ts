@@ -2,8 +2,8 @@ import type { Forecaster } from "../../agents/models/forecaster.ts";
 import { isOfBook } from "../../agents/models/model-features.ts";
 import { UserError } from "../../core/errors.ts";
 import { RETRAIN_ROWS_MIN } from "../../learning/learner.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BacktestAgent } from "./backtest-agents.ts";
 
 const OF_SIZES = new Set(["imbalance", "microprice", "orderFlow"]);

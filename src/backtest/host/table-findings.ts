@@ -4,8 +4,8 @@ import { Flag } from "../../agents/strategy/tables/follow-row.ts";
 import { FUNDING_NAMES, namesFunding } from "../../agents/strategy/tables/frame-columns.ts";
 import type { SignalTable, WholeTable } from "../../agents/strategy/tables/table-rows.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { Stage } from "../engine/stage.ts";
 
 const CHECK = "table";

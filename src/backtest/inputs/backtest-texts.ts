@@ -5,7 +5,7 @@ import { namesText } from "../../core/names-text.ts";
 import type { BarSource } from "../../data/bar-types.ts";
 import { cutTextsNote, textsIn } from "../../data/own/table-texts.ts";
 import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { ownFinding } from "./extra-data.ts";
 import { withBareSymbol } from "../venues/venue-names.ts";
 import { intervalText, timeText } from "../../data/time/bar-time.ts";

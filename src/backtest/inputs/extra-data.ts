@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
 import { beginPhase } from "../../core/phase.ts";
 import { printable } from "../../core/printable.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { hashInput, inspectInput } from "../../store/import/input-file.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
 import type { ExtraFile } from "../../data/own/extra-files.ts";
@@ -12,7 +12,7 @@ import { holdsText, textMarketsOf, textSymbolsNotes } from "../../data/own/table
 import type { OwnTable } from "../../data/own/table-types.ts";
 import { namesText } from "../../core/names-text.ts";
 import { READING } from "../../data/checks/data-findings.ts";
-import { findingText } from "../../runs/performance/findings/finding-text.ts";
+import { findingText } from "../../results/performance/findings/finding-text.ts";
 
 /** The check of all findings on the user's own data. */
 export const OWN_DATA = "own data";

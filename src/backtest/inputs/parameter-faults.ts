@@ -4,10 +4,10 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { isFile } from "../../runs/code/source-files.ts";
-import { withoutComments } from "../../runs/code/without-comments.ts";
-import { isSwarmFile, isTrader, readSwarmFile, withChanges } from "../../runs/inputs/swarm-file.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { isFile } from "../../loading/code/source-files.ts";
+import { withoutComments } from "../../loading/code/without-comments.ts";
+import { isSwarmFile, isTrader, readSwarmFile, withChanges } from "../../loading/inputs/swarm-file.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
 import { strategySources } from "../replay/strategy-sources.ts";
 import type { Space } from "../sweep/space.ts";
 

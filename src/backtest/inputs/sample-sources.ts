@@ -6,7 +6,7 @@ import { LOCAL_EXCHANGES } from "../../connectors/local.ts";
 import { HOUR_MS, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { isSample, type Sample, SAMPLE_SYMBOL } from "../../data/samples/sample-names.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
 import { declaresBooks } from "../books/staged-books.ts";
 import { isNamedForContracts } from "../../model/venue-kind.ts";

@@ -6,7 +6,7 @@ import { UserError } from "../../core/errors.ts";
 import { readingNote } from "../../data/checks/data-findings.ts";
 import { NoBars } from "../../data/series/settle-series.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import { withAllRows } from "../engine/bar-cursor.ts";
 import type { BacktestData, DataSources } from "./backtest-data.ts";
 

@@ -1,8 +1,8 @@
 import { namesText } from "../../core/names-text.ts";
 import { DAY_MS, WEEK_MS, intervalText } from "../../core/bar-interval.ts";
 import { contractOf } from "../../model/instrument-description.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import { hoursText } from "../../data/time/market-calendar.ts";
 import { type BacktestSettings, settingsAt } from "../settings.ts";

@@ -3,7 +3,7 @@
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import type { BarChunk, Bars } from "../../data/bar-types.ts";
 import { calendarOf } from "../../data/time/time-zones.ts";
-import type { Calendar } from "../../runs/performance/calendar.ts";
+import type { Calendar } from "../../core/calendar.ts";
 import type { MarketTerms } from "./market-terms.ts";
 
 /** The local hours by which an exchange's opening and close are compared with those of others. */

@@ -1,7 +1,8 @@
 import { UserError } from "../../core/errors.ts";
-import { moneyText, numberText, percentText, signed } from "../../runs/performance/figure-text.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import type { Costs, Finding } from "../../runs/performance/track-record.ts";
+import { moneyText, numberText, percentText, signed } from "../../core/figure-text.ts";
+import { netProfit } from "../../results/performance/performance.ts";
+import type { Costs } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { CheckSubject } from "../checks/subject.ts";
 import type { BacktestOptions } from "../run-backtest.ts";
 import type { LayerData } from "./market-layers.ts";

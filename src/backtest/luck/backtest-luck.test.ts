@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DAY_MS } from "../../core/bar-interval.ts";
-import { tablePanel } from "../../runs/report/results/panel-page.ts";
+import { tablePanel } from "../../results/report/results/panel-page.ts";
 import { luckTables } from "./backtest-luck.ts";
 import { type Achieved, type LuckOutcome, testLuck } from "./luck.ts";
 

@@ -1,10 +1,10 @@
 import { namesText } from "../../core/names-text.ts";
-import { numberText, percentText, signed } from "../../runs/performance/figure-text.ts";
-import { performanceOf } from "../../runs/performance/performance.ts";
+import { numberText, percentText, signed } from "../../core/figure-text.ts";
+import { performanceOf } from "../../results/performance/performance.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { trialOf } from "../../runs/performance/trials.ts";
-import type { Distribution, ReportTable } from "../../runs/report/table.ts";
+import type { Finding } from "../../model/finding.ts";
+import { trialOf } from "../../results/performance/trials.ts";
+import type { Distribution, ReportTable } from "../../results/report/table.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";
 import { inParallel, type Lane, Lanes, type Workers } from "../sweep/lanes.ts";

@@ -1,9 +1,10 @@
 import { DAY_MS, type Period } from "../../core/bar-interval.ts";
 import { correlation } from "../../core/statistics/descriptive.ts";
-import { percentText, plural } from "../../runs/performance/figure-text.ts";
-import { staysInvested } from "../../runs/performance/statistics/exposure.ts";
-import { returnsOf } from "../../runs/performance/statistics/returns.ts";
-import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
+import { percentText, plural } from "../../core/figure-text.ts";
+import { staysInvested } from "../../results/performance/statistics/exposure.ts";
+import { returnsOf } from "../../results/performance/statistics/returns.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { HISTORY_RULES, type HistoryRecipe } from "../histories/other-history.ts";
 
 export const LUCK = "luck";

@@ -1,12 +1,12 @@
 // The luck test assumes that a copy lacks nothing but the edge, and that the strategy was chosen without this data.
 import { namesText } from "../../core/names-text.ts";
 import { deviation, sum } from "../../core/statistics/descriptive.ts";
-import { moneyText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
-import { dailyReturns, netProfit } from "../../runs/performance/performance.ts";
-import { valueOf } from "../../runs/performance/statistics/turnover.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
-import type { TrialLog } from "../../runs/performance/trial-logs.ts";
-import { type Trial, trialsWith } from "../../runs/performance/trials.ts";
+import { moneyText, percentText, plural, signed } from "../../core/figure-text.ts";
+import { dailyReturns, netProfit } from "../../results/performance/performance.ts";
+import { valueOf } from "../../results/performance/statistics/turnover.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
+import type { TrialLog } from "../../results/performance/trial-logs.ts";
+import { type Trial, trialsWith } from "../../results/performance/trials.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import { type History, realSeriesOf } from "../histories/other-history.ts";
 import type { RealSeries } from "../histories/real-series.ts";

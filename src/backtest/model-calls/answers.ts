@@ -6,8 +6,8 @@ import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Outside } from "../../kernel/outside.ts";
 import type { Question } from "../../kernel/questions.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 
 export interface BarQuestion extends Omit<Question, "actor"> {
   /** Names its answer in place of the hash. */

@@ -9,7 +9,7 @@ import { printable } from "../../core/printable.ts";
 import { AnswerCache, requestKeyOf } from "../../llm/answer-cache.ts";
 import { loadClient, modelService } from "../../llm/model-service.ts";
 import { requireModel } from "../../llm/probe.ts";
-import { moneyText, numberText, plural } from "../../runs/performance/figure-text.ts";
+import { moneyText, numberText, plural } from "../../core/figure-text.ts";
 import { type Bill, billFor } from "../../agents/ai/model-budget.ts";
 import { ModelStop } from "./model-stop.ts";
 

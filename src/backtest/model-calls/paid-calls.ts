@@ -2,9 +2,9 @@
 import { resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
-import { strategyFilesOf } from "../../runs/inputs/swarm-list.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import { peerOf, refusalText } from "../../runs/watchdog/connections.ts";
+import { strategyFilesOf } from "../../loading/inputs/swarm-list.ts";
+import { plural } from "../../core/figure-text.ts";
+import { peerOf, refusalText } from "../../loading/watchdog/connections.ts";
 import { servicesOf } from "../advice/advised.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 

@@ -20,7 +20,7 @@ import type { RiskDecision } from "../../desk/risk/risk-engine.ts";
 import { RiskEngine } from "../../desk/risk/risk-engine.ts";
 import { sizedLots } from "../../desk/risk/sizing/sized-lots.ts";
 import type { Instrument } from "../../model/instrument.ts";
-import type { TrackRecorder } from "../../runs/performance/track-recorder.ts";
+import type { TrackRecorder } from "../../results/performance/track-recorder.ts";
 import type { BarFill, BarOrder, FillRules } from "../bars/bar-order.ts";
 import { signOf, takerTicks } from "../bars/bar-order.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";

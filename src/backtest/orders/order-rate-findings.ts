@@ -1,5 +1,5 @@
-import { numberText, plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { numberText, plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_DAY, NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";

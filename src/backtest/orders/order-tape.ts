@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { RollingHash } from "../../core/hash.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
 import type { BarCommand } from "../host/bar-host.ts";
 
 /** The hash of all orders sent up to and including a time. */

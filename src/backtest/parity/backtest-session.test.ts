@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { AgentFactory } from "../../agents/port.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";
-import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../loading/inputs/agent-modules.ts";
 import { deskScenario, factoriesOf } from "../../testing/desk/desk-world.ts";
 import { VENUE } from "../../testing/scenario-text.ts";
 import { World } from "../../world/world.ts";

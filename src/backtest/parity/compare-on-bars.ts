@@ -2,7 +2,7 @@ import type { Market } from "../../agents/market.ts";
 import type { OrderRequest } from "../../agents/order-request.ts";
 import { priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 
 /** Fills at other prices move the equity, and so later sizes. As a share of the order, or of the position if that is larger. */

@@ -4,13 +4,14 @@ import { dirname, join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Actor } from "../../kernel/actor.ts";
-import { loadFiles } from "../../runs/inputs/load-files.ts";
+import { loadFiles } from "../../loading/inputs/load-files.ts";
 import { scenarioText } from "../../testing/scenario-text.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
-import { checkParity, findTapes } from "./parity.ts";
-import { SessionRecorder } from "./session-recorder.ts";
-import { readTape, type TapeLine } from "./session-tape.ts";
+import { checkParity } from "./parity.ts";
+import { findTapes } from "../../runs/tapes/find-tapes.ts";
+import { SessionRecorder } from "../../runs/tapes/session-recorder.ts";
+import { readTape, type TapeLine } from "../../runs/tapes/session-tape.ts";
 
 const source = (qtyLots: string): string => `export default ({ market }) => ({
   onStart(agent) { agent.setTimer(1e9); },

@@ -1,9 +1,9 @@
 import { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
 import type { OpenColumn, OpenTexts } from "../../agents/strategy/own-column.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
-import type { Desk } from "../../trading/desk.ts";
-import { seriesId } from "../../trading/own-data/series-memory.ts";
-import { datedValues } from "../../trading/own-data/series-rows.ts";
+import type { Desk } from "../../desk-host/desk.ts";
+import { seriesId } from "../../desk-host/own-data/series-memory.ts";
+import { datedValues } from "../../desk-host/own-data/series-rows.ts";
 import { AsOfTexts } from "../../agents/own-data/as-of-texts.ts";
 import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
 

@@ -1,6 +1,6 @@
 import { timeText } from "../../data/time/bar-time.ts";
-import { moneyText, plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { moneyText, plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BacktestVenue } from "../venues/backtest-venues.ts";
 
 export const WORST_PRICES = "worst prices";

@@ -1,4 +1,4 @@
-import type { WeightSeries } from "../../runs/performance/track-record.ts";
+import type { WeightSeries } from "../../results/performance/track-record.ts";
 import type { Holding } from "./holding.ts";
 import type { VenueAccounts } from "./venue-accounts.ts";
 

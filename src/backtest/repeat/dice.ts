@@ -1,4 +1,4 @@
-import { percentText, signed } from "../../runs/performance/figure-text.ts";
+import { percentText, signed } from "../../core/figure-text.ts";
 
 /** What `--repeat` has found. Returns are fractions, after the model's cost. */
 export interface Dice {

@@ -1,5 +1,5 @@
 // A single run of a model gets a pointer to `--repeat`.
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { ofServices } from "../model-calls/answers.ts";
 

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
+import { loadFreshModule } from "../../loading/inputs/agent-modules.ts";
 import { advisersOf, servicesOf } from "../advice/advised.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { Interrupted, type Interruption } from "../engine/interruption.ts";

@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto";
 
 import { sum } from "../../core/statistics/descriptive.ts";
-import { percentText, signed } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import { percentText, signed } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { returnsOf } from "../results/period-returns.ts";

@@ -14,10 +14,10 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { codeFiles } from "./backtest-manifest.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
-import { loadFreshAgent, loadFreshModule } from "../../runs/inputs/agent-modules.ts";
-import { locateCode } from "../../runs/inputs/load-files.ts";
-import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
-import type { ManifestFile } from "../../runs/manifest.ts";
+import { loadFreshAgent, loadFreshModule } from "../../loading/inputs/agent-modules.ts";
+import { locateCode } from "../../loading/inputs/load-files.ts";
+import { withPathsFrom } from "../../loading/inputs/moved-files.ts";
+import type { ManifestFile } from "../../loading/manifest.ts";
 
 let root = "";
 let said: string[] = [];

@@ -1,9 +1,9 @@
 import { isOfEarlierEdition } from "../../core/edition.ts";
 import { errorText, UserError } from "../../core/errors.ts";
 import { timeText } from "../../data/time/bar-time.ts";
-import { hasFile } from "../../runs/kinds/run-files.ts";
-import { storedTable } from "../../runs/kinds/stored-table.ts";
-import type { TrackFill } from "../../runs/performance/track-record.ts";
+import { hasFile } from "../../results/kinds/run-files.ts";
+import { storedTable } from "../../results/kinds/stored-table.ts";
+import type { TrackFill } from "../../results/performance/track-record.ts";
 import { withConsole } from "../host/agent-console.ts";
 import { firstDifference, OrderTape, resultHash } from "../orders/order-tape.ts";
 import { type BacktestRecord, runBacktest } from "../run-backtest.ts";

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { withoutComments } from "../../runs/code/without-comments.ts";
-import { modulesOf } from "../../runs/inputs/agent-modules.ts";
+import { withoutComments } from "../../loading/code/without-comments.ts";
+import { modulesOf } from "../../loading/inputs/agent-modules.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|py)$/;

@@ -1,12 +1,12 @@
 import { writeCharts } from "../../runs/charts/write-charts.ts";
-import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
-import { BACKTEST_FILE, stateKind } from "../../runs/kinds/run-files.ts";
-import { currentVersions } from "../../runs/manifest.ts";
-import type { ResultFigures, Results } from "../../runs/performance/results.ts";
-import type { Costs, TrackRecord } from "../../runs/performance/track-record.ts";
-import { type ResultSummary, summaryOf } from "../../runs/performance/result-summary.ts";
-import { countTrials, trialOf } from "../../runs/performance/trials.ts";
-import { writeAllTables, writeReport } from "../../runs/report/results/write-results.ts";
+import { withPathsFrom } from "../../loading/inputs/moved-files.ts";
+import { BACKTEST_FILE, stateKind } from "../../results/kinds/run-files.ts";
+import { currentVersions } from "../../loading/manifest.ts";
+import type { ResultFigures, Results } from "../../results/performance/results.ts";
+import type { Costs, TrackRecord } from "../../results/performance/track-record.ts";
+import { type ResultSummary, summaryOf } from "../../results/performance/result-summary.ts";
+import { countTrials, trialOf } from "../../results/performance/trials.ts";
+import { writeAllTables, writeReport } from "../../results/report/results/write-results.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { trialLogOf } from "./trial-log.ts";
 import type { DataSources } from "../inputs/backtest-data.ts";
@@ -17,11 +17,11 @@ import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "../instruments/describe-instruments.ts";
 import { resultHash } from "../orders/order-tape.ts";
-import { resultFigures, resultsOf } from "../../runs/performance/results.ts";
+import { resultFigures, resultsOf } from "../../results/performance/results.ts";
 import type { VenueSummary } from "../venues/backtest-venues.ts";
 import { withoutSecretFields } from "../../store/keys/find-secrets.ts";
 import { beginPhase } from "../../core/phase.ts";
-import { printedFindings } from "../../runs/performance/findings/finding-text.ts";
+import { printedFindings } from "../../results/performance/findings/finding-text.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary

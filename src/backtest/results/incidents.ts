@@ -1,7 +1,7 @@
 import { namesText } from "../../core/names-text.ts";
 import { assert } from "../../core/assert.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 
 interface Kind {

@@ -4,8 +4,8 @@ import { powerOfTen, stepsPerUnit } from "../../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { isQuote } from "../../desk/model/order-label.ts";
 import { mayRest } from "../../desk/model/right-of-way.ts";
-import { type MeteredMarket, valuationOf } from "../../runs/performance/maker/maker-parts.ts";
-import { MarketMeter } from "../../runs/performance/maker/market-meter.ts";
+import { type MeteredMarket, valuationOf } from "../../results/performance/maker/maker-parts.ts";
+import { MarketMeter } from "../../results/performance/maker/market-meter.ts";
 import { type BarFill, type BarOrder, signOf } from "../bars/bar-order.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
 

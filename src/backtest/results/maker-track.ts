@@ -1,9 +1,9 @@
 import { powerOfTen } from "../../core/decimal.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import { makerParts } from "../../runs/performance/maker/maker-parts.ts";
-import { type MakerTrack, readByAgents } from "../../runs/performance/maker/maker-result.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import { makerParts } from "../../results/performance/maker/maker-parts.ts";
+import { type MakerTrack, readByAgents } from "../../results/performance/maker/maker-result.ts";
+import { netProfit } from "../../results/performance/performance.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
 import { MakerMeter } from "./maker-meter.ts";
 import type { Sleeve } from "../engine/sleeve.ts";
 

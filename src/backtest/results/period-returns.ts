@@ -1,4 +1,4 @@
-import type { EquitySeries } from "../../runs/performance/track-record.ts";
+import type { EquitySeries } from "../../results/performance/track-record.ts";
 
 /** The last period may be short. */
 export function edgesOf(all: readonly EquitySeries[], lengthMs: number): number[] {

@@ -1,5 +1,5 @@
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
-import { noteExits } from "../../runs/performance/round-trips.ts";
+import { noteExits } from "../../results/performance/round-trips.ts";
 import type { Sleeve } from "../engine/sleeve.ts";
 import type { Stage } from "../engine/stage.ts";
 

@@ -1,5 +1,5 @@
 import { gainAt } from "../../desk/model/trade-record.ts";
-import { noteGain, type Position } from "../../runs/performance/round-trips.ts";
+import { noteGain, type Position } from "../../results/performance/round-trips.ts";
 import type { Row } from "../engine/bar-cursor.ts";
 
 /**

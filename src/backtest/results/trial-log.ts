@@ -1,6 +1,6 @@
 import type { Funding } from "../../data/bar-types.ts";
-import type { TrialLog } from "../../runs/performance/trial-logs.ts";
-import { shortHash, triedMarket } from "../../runs/performance/tried-market.ts";
+import type { TrialLog } from "../../results/performance/trial-logs.ts";
+import { shortHash, triedMarket } from "../../results/performance/tried-market.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import type { BacktestSettings } from "../settings.ts";
 

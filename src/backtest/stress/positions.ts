@@ -1,7 +1,7 @@
 import type { Period } from "../../core/bar-interval.ts";
-import type { EquityPath } from "../../runs/performance/equity-path.ts";
-import { heldAfter } from "../../runs/performance/held-quantity.ts";
-import type { TrackFill } from "../../runs/performance/track-record.ts";
+import type { EquityPath } from "../../results/performance/equity-path.ts";
+import { heldAfter } from "../../results/performance/held-quantity.ts";
+import type { TrackFill } from "../../results/performance/track-record.ts";
 import { BarCursor } from "../engine/bar-cursor.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { Rate, Rates } from "../instruments/rates.ts";

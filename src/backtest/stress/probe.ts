@@ -1,5 +1,5 @@
 import type { Period } from "../../core/bar-interval.ts";
-import type { EquityPath } from "../../runs/performance/equity-path.ts";
+import type { EquityPath } from "../../results/performance/equity-path.ts";
 import { Rates } from "../instruments/rates.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import type { GivenSettings } from "../settings.ts";

@@ -1,7 +1,7 @@
-import { moneyText, percentText, signed } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import type { ReportClock } from "../../runs/report/results/clock.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import { moneyText, percentText, signed } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
+import type { ReportClock } from "../../results/report/results/clock.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 import { afterRise, liquidationRise, type ShortMargin } from "../portfolio/short-margin.ts";
 import type { Shock } from "./shocks.ts";
 

@@ -1,6 +1,6 @@
 import { HOUR_MS, MONTH_MS, type Period, periodInUtc } from "../../core/bar-interval.ts";
 import { firstFrom } from "../../core/first-from.ts";
-import type { EquityPath } from "../../runs/performance/equity-path.ts";
+import type { EquityPath } from "../../results/performance/equity-path.ts";
 
 /** A first or last month that is shorter than this share would make months look safer than they are. */
 const WHOLE_SHARE = 0.8;

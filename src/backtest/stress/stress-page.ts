@@ -1,9 +1,9 @@
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
-import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
-import { escapeHtml, tableOf } from "../../runs/report/html.ts";
-import { ReportClock } from "../../runs/report/results/clock.ts";
-import { findingsHtml, type Panel, panelHtml, panelPage, tablePanel } from "../../runs/report/results/panel-page.ts";
-import { equityChart } from "../../runs/report/results/time-charts.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
+import { TrackRecorder } from "../../results/performance/track-recorder.ts";
+import { escapeHtml, tableOf } from "../../results/report/html.ts";
+import { ReportClock } from "../../results/report/results/clock.ts";
+import { findingsHtml, type Panel, panelHtml, panelPage, tablePanel } from "../../results/report/results/panel-page.ts";
+import { equityChart } from "../../results/report/results/time-charts.ts";
 import { HISTORY_RULES } from "../histories/other-history.ts";
 import type { Loss } from "./probe.ts";
 import type { CandleStress } from "./run-stress.ts";

@@ -1,10 +1,10 @@
 import { FREQTRADE } from "../../runs/freqtrade/declared.ts";
 import { HOUR_MS, intervalText } from "../../core/bar-interval.ts";
 import { LOSS_LIMITS } from "../../desk/model/limits.ts";
-import { amountText, moneyText, percentText, plural, signed, spanText } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { ReportClock } from "../../runs/report/results/clock.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import { amountText, moneyText, percentText, plural, signed, spanText } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
+import { ReportClock } from "../../results/report/results/clock.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 import { LIVE_LIMITS } from "../checks/default-limits.ts";
 import { OWN_DATA } from "../inputs/extra-data.ts";
 import { derivedColumnFindings } from "../luck/backtest-luck.ts";

@@ -1,6 +1,6 @@
 // What a command or a program's call checks about a swarm before it loads anything.
 import { UserError } from "../../core/errors.ts";
-import { isSwarmFile, isTrader, readSwarmFile, type Swarm, withChanges } from "../../runs/inputs/swarm-file.ts";
+import { isSwarmFile, isTrader, readSwarmFile, type Swarm, withChanges } from "../../loading/inputs/swarm-file.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Space } from "../sweep/space.ts";
 

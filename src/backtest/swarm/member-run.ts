@@ -1,6 +1,6 @@
 import { UserError } from "../../core/errors.ts";
-import { EquityPath } from "../../runs/performance/equity-path.ts";
-import { ofMember, serviceOfMember } from "../../runs/inputs/swarm-module.ts";
+import { EquityPath } from "../../results/performance/equity-path.ts";
+import { ofMember, serviceOfMember } from "../../loading/inputs/swarm-module.ts";
 import type { BarQuestion } from "../model-calls/answers.ts";
 import type { Asking, Pace } from "../host/bar-mail.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";

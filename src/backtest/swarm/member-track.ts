@@ -1,4 +1,4 @@
-import type { MemberTrack } from "../../runs/performance/track-record.ts";
+import type { MemberTrack } from "../../results/performance/track-record.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import type { MemberRun } from "./member-run.ts";
 import type { Transfer } from "./rebalancer.ts";

@@ -1,7 +1,7 @@
 // Where a swarm's members trade. Capital never moves between venues.
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
-import type { Swarm } from "../../runs/inputs/swarm-file.ts";
+import type { Swarm } from "../../loading/inputs/swarm-file.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Stage } from "../engine/stage.ts";
 import { partsOf, type VenuePart, type VenueSummary } from "../venues/backtest-venues.ts";

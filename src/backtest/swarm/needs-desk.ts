@@ -4,8 +4,8 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { shellQuoted } from "../../core/shell-quote.ts";
 import { datasetsAt } from "../../data/recordings/recording-files.ts";
-import { isListFile } from "../../runs/inputs/swarm-list.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { isListFile } from "../../loading/inputs/swarm-list.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import { declaresBooks } from "../books/staged-books.ts";
 
 /** The command `backtest` catches it and hands the swarm to a desk. Anyone else is told the command that works. */

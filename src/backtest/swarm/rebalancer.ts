@@ -12,7 +12,7 @@ import {
   transfersOf,
   withReturn,
 } from "../../desk/strategies/swarm-capital.ts";
-import type { Rebalancing } from "../../runs/inputs/swarm-file.ts";
+import type { Rebalancing } from "../../loading/inputs/swarm-file.ts";
 import type { MemberRun } from "./member-run.ts";
 
 /** A giver whose sales are denied, or fall short, tries this often for one rebalancing. */

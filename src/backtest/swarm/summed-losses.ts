@@ -1,7 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import { LOSS_LIMITS, type LossKind } from "../../desk/model/limits.ts";
-import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
-import type { Calendar } from "../../runs/performance/calendar.ts";
+import type { LimitTexts } from "../../loading/inputs/swarm-file.ts";
+import type { Calendar } from "../../core/calendar.ts";
 import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
 import type { Restraint } from "../orders/bar-desk.ts";
 

@@ -1,5 +1,5 @@
-import { type AgentModule, loadFreshModule } from "../../runs/inputs/agent-modules.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { type AgentModule, loadFreshModule } from "../../loading/inputs/agent-modules.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
 
 /** Gives each run of a lane its agent. A file in Python keeps its state in its process, so one agent serves all its runs. */
 export function agentLoader(path: string): () => Promise<AgentModule> {

@@ -3,7 +3,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { type DeclaredParameter, freqtradeFileOf } from "../../runs/freqtrade/declared.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import { loadCode } from "../inputs/backtest-inputs.ts";
 import { closeProcesses } from "../host/close-processes.ts";
 import type { SweepPlan } from "./run-sweep.ts";

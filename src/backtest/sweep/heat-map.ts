@@ -1,6 +1,6 @@
 import { mean } from "../../core/statistics/descriptive.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import { escapeHtml } from "../../runs/report/html.ts";
+import { plural } from "../../core/figure-text.ts";
+import { escapeHtml } from "../../results/report/html.ts";
 import type { Sweep, Variant } from "./run-sweep.ts";
 import { type Axis, sizeOf } from "./space.ts";
 import { FIGURES } from "./sweep-tables.ts";

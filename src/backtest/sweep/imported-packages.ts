@@ -4,8 +4,8 @@ import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
-import { pythonPackagesOf } from "../../runs/python/python-packages.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
+import { pythonPackagesOf } from "../../loading/python/python-packages.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 
 /** Comment lines and imports of types, whose packages a worker does not need. */

@@ -1,7 +1,7 @@
-import { isPythonFile } from "../../runs/python/python-modules.ts";
-import { keepTables } from "../../runs/python/kept-tables.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
+import { keepTables } from "../../loading/python/kept-tables.ts";
 import { UserError } from "../../core/errors.ts";
-import { refusalText } from "../../runs/watchdog/connections.ts";
+import { refusalText } from "../../loading/watchdog/connections.ts";
 import type { Failure, RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { RUNS_PER_WORKER, SweepThread } from "./sweep-thread.ts";
 import { ThreadPayoff } from "./thread-payoff.ts";

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
-import type { ManifestFile } from "../../runs/manifest.ts";
+import type { ManifestFile } from "../../loading/manifest.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
 import { codeFiles, fundingHash } from "../replay/backtest-manifest.ts";
@@ -13,7 +13,7 @@ import { ownCodeHash } from "./code-hash.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
 import type { WarmUpSummary, WarmUpTask } from "./warm-up-tasks.ts";
 import { columnsHash, textsHash } from "../../data/own/market-columns.ts";
-import { modulesOf } from "../../runs/inputs/agent-modules.ts";
+import { modulesOf } from "../../loading/inputs/agent-modules.ts";
 
 type FileInputs = SweepInputs & { readonly agentPath: string };
 

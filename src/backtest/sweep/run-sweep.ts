@@ -1,6 +1,6 @@
 import { feeRatesOf } from "../../connectors/usual-terms.ts";
 import { UserError } from "../../core/errors.ts";
-import { beginJob } from "../../runs/watchdog/job-size.ts";
+import { beginJob } from "../../loading/watchdog/job-size.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { DAY_MS } from "../../data/time/bar-time.ts";

@@ -1,8 +1,8 @@
-import { stateKind } from "../../runs/kinds/run-files.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { summaryOf } from "../../runs/performance/result-summary.ts";
-import { resultFigures } from "../../runs/performance/results.ts";
-import { writeEquityTable, writeResults } from "../../runs/report/results/write-results.ts";
+import { stateKind } from "../../results/kinds/run-files.ts";
+import type { Finding } from "../../model/finding.ts";
+import { summaryOf } from "../../results/performance/result-summary.ts";
+import { resultFigures } from "../../results/performance/results.ts";
+import { writeEquityTable, writeResults } from "../../results/report/results/write-results.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
 import type { JudgedSweep } from "./judge-sweep.ts";
@@ -10,8 +10,8 @@ import type { Variant } from "./run-sweep.ts";
 import { sweepPage } from "./sweep-page.ts";
 import { sweepCsv } from "./sweep-tables.ts";
 import type { Objective, WalkForward } from "./walk-forward.ts";
-import type { ResultFigures } from "../../runs/performance/results.ts";
-import { printedFindings } from "../../runs/performance/findings/finding-text.ts";
+import type { ResultFigures } from "../../results/performance/results.ts";
+import { printedFindings } from "../../results/performance/findings/finding-text.ts";
 
 type Row = Pick<Variant, "parameters" | "score" | "spread" | "performance">;
 

@@ -1,6 +1,6 @@
-import { numberText } from "../../runs/performance/figure-text.ts";
-import { escapeHtml, tableOf } from "../../runs/report/html.ts";
-import { ReportClock } from "../../runs/report/results/clock.ts";
+import { numberText } from "../../core/figure-text.ts";
+import { escapeHtml, tableOf } from "../../results/report/html.ts";
+import { ReportClock } from "../../results/report/results/clock.ts";
 import {
   findingsHtml,
   type Panel,
@@ -8,8 +8,8 @@ import {
   panelPage,
   tablePanel,
   tilesHtml,
-} from "../../runs/report/results/panel-page.ts";
-import { equityChart } from "../../runs/report/results/time-charts.ts";
+} from "../../results/report/results/panel-page.ts";
+import { equityChart } from "../../results/report/results/time-charts.ts";
 import { luckTables } from "../luck/backtest-luck.ts";
 import { HEAT_MAP_STYLE, heatMap } from "./heat-map.ts";
 import type { JudgedSweep } from "./judge-sweep.ts";

@@ -1,11 +1,11 @@
-import { numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
-import type { Performance } from "../../runs/performance/performance.ts";
+import { numberText, percentText, plural, signed } from "../../core/figure-text.ts";
+import type { Performance } from "../../results/performance/performance.ts";
 import { mean, quantile } from "../../core/statistics/descriptive.ts";
-import { csvRow } from "../../runs/report/results/csv-file.ts";
+import { csvRow } from "../../results/report/results/csv-file.ts";
 import { type JudgedSweep, unseenDataAdvice } from "./judge-sweep.ts";
 import type { Sweep } from "./run-sweep.ts";
 import { wholeRunsRow } from "./short-cut/short-cut-watch.ts";
-import { ReportClock } from "../../runs/report/results/clock.ts";
+import { ReportClock } from "../../results/report/results/clock.ts";
 import type { WalkForward } from "./walk-forward.ts";
 import { parametersText } from "./space.ts";
 

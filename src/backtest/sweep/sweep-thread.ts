@@ -3,12 +3,12 @@ import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HeapInfo } from "node:v8";
 import { Worker } from "node:worker_threads";
-import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { sharedCompileCache } from "../../loading/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
-import { isStateless } from "../../runs/inputs/stateless-module.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
-import { strategyFilesOf } from "../../runs/inputs/swarm-list.ts";
+import { isStateless } from "../../loading/inputs/stateless-module.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
+import { strategyFilesOf } from "../../loading/inputs/swarm-list.ts";
 import {
   bufferBytesOf,
   heapBytesOf,
@@ -17,11 +17,11 @@ import {
   jobSizeOf,
   noteFills,
   notePlotted,
-} from "../../runs/watchdog/job-size.ts";
-import { MACHINE_BYTES } from "../../runs/watchdog/memory-meter.ts";
-import { fillsHeap, givenHeapBytes, hoardingText, tooLargeForHeapText } from "../../runs/watchdog/out-of-memory.ts";
-import { endRecentPrograms } from "../../runs/watchdog/related-processes.ts";
-import { WatchWord } from "../../runs/watchdog/watch-state.ts";
+} from "../../loading/watchdog/job-size.ts";
+import { MACHINE_BYTES } from "../../loading/watchdog/memory-meter.ts";
+import { fillsHeap, givenHeapBytes, hoardingText, tooLargeForHeapText } from "../../loading/watchdog/out-of-memory.ts";
+import { endRecentPrograms } from "../../loading/watchdog/related-processes.ts";
+import { WatchWord } from "../../loading/watchdog/watch-state.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { Failure, RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { parametersText } from "./space.ts";

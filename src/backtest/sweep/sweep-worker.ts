@@ -1,8 +1,8 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
-import { keepTables } from "../../runs/python/kept-tables.ts";
-import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
-import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
+import { plotBuffersOf } from "../../results/performance/plot-columns.ts";
+import { keepTables } from "../../loading/python/kept-tables.ts";
+import { JOB_COUNTS } from "../../loading/watchdog/job-size.ts";
+import { WATCH_STATE } from "../../loading/watchdog/watched-call.ts";
 import { agentLoader } from "./agent-loader.ts";
 import { openInputs, runVariant, withFollowing } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";

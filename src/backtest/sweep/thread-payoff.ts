@@ -1,4 +1,4 @@
-import { TABLE_TIME } from "../../runs/python/posted-requests.ts";
+import { TABLE_TIME } from "../../loading/python/posted-requests.ts";
 
 /** What further threads must save by the clock. Each loads the program, perhaps pandas too, and compiles the engine anew. */
 const SAVED_MS_MIN = 1_500;

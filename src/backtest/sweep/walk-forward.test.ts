@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
+import { TrackRecorder } from "../../results/performance/track-recorder.ts";
 import { DAY_MS } from "../../data/time/bar-time.ts";
 import { type Choice, joinFolds, trainingScores } from "./walk-forward.ts";
 

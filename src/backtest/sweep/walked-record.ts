@@ -1,6 +1,6 @@
 // What a walk-forward reads of a run. A sweep keeps it of each variant, so that the chosen ones need not run again.
 import { deserialize, serialize } from "node:v8";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
 
 type Named = "name" | "mode" | "instrument" | "currency" | "calendar";
 type Traded = "timeMs" | "agent" | "instrument" | "side" | "price" | "qty" | "splitFactor" | "pointValue";

@@ -1,8 +1,8 @@
 import { DAY_MS, WEEK_MS } from "../../core/bar-interval.ts";
 import { meanOrNull } from "../../core/statistics/descriptive.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
-import { pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
-import type { Difference } from "../../runs/performance/statistics/estimate.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
+import { pairedDifference, sideOf } from "../../results/performance/statistics/estimate.ts";
+import type { Difference } from "../../results/performance/statistics/estimate.ts";
 import { isGapBeyondDice, rangeText } from "../repeat/dice.ts";
 import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import type { TraderRun } from "./run-trader.ts";

@@ -3,7 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import type { BarListener } from "../../agents/strategy/strategy-port.ts";
 import { stepsPerUnit } from "../../core/decimal.ts";
 import { RandomStream } from "../../core/random.ts";
-import type { RoundTrip, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { RoundTrip, TrackRecord } from "../../results/performance/track-record.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
 import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import { runBacktest } from "../run-backtest.ts";

@@ -1,8 +1,8 @@
 import type { TraderSettings } from "../../agents/ai/settings.ts";
 import { UserError } from "../../core/errors.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
-import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
-import { withStandIns } from "../../runs/inputs/stand-ins.ts";
+import { readScenarioFile } from "../../loading/inputs/read-scenario.ts";
+import { withStandIns } from "../../loading/inputs/stand-ins.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { inlineLessons } from "../../world/scenario/inline-lessons.ts";
 import { aiTraderParameters, traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";

@@ -3,7 +3,7 @@ import { appendFileSync, createReadStream, existsSync } from "node:fs";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { DECISIONS_FILE } from "../../runs/decisions/decision-file.ts";
-import { hashFile } from "../../runs/inputs/load-files.ts";
+import { hashFile } from "../../loading/inputs/load-files.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import type { RecordedAnswer } from "../model-calls/answers.ts";
 import type { DataSources } from "../inputs/backtest-data.ts";

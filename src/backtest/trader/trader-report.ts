@@ -1,9 +1,9 @@
 import { NO_USAGE } from "../../agents/ai/model-protocol.ts";
 import { knownCostMicroUsd } from "../../agents/ai/prices.ts";
-import { moneyText, numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
-import { modelCaveats } from "../../runs/performance/findings/models.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import { moneyText, numberText, percentText, plural, signed } from "../../core/figure-text.ts";
+import { modelCaveats } from "../../results/performance/findings/models.ts";
+import type { Finding } from "../../model/finding.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import { rangeText } from "../repeat/dice.ts";
 import { outcomeOf } from "./evaluation.ts";

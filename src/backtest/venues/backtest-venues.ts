@@ -2,7 +2,7 @@
 import { UserError } from "../../core/errors.ts";
 import type { Funding } from "../../data/bar-types.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
-import { numberText } from "../../runs/performance/figure-text.ts";
+import { numberText } from "../../core/figure-text.ts";
 import { fundingOf } from "../funding/funding-by-symbol.ts";
 import { isMargined, type MarketTerms } from "../instruments/market-terms.ts";
 import { type BacktestSettings, settingsAt } from "../settings.ts";

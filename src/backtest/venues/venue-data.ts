@@ -12,7 +12,7 @@ import { openUniverse } from "../../data/folders/universe.ts";
 import { downloadOf } from "../../data/folders/venue-files.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { describedAs } from "../../model/respelt-descriptions.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { fundingOf, fundingOptionsOf, joinedFunding, openFundingOf } from "../funding/funding-by-symbol.ts";
 import { openRatesAtHand } from "../funding/rates-at-hand.ts";
 import { isKnownSpotExchange } from "../../data/recordings/recorded-venues.ts";

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
 import { Interrupted, type Interruption } from "../../backtest/engine/interruption.ts";
-import { abandonCall } from "../../runs/watchdog/watched-call.ts";
+import { abandonCall } from "../../loading/watchdog/watched-call.ts";
 import { REPEATED_SIGNAL_MS } from "../shell/interrupt.ts";
 
 /** Ctrl-C during a backtest's checks. A listener would wait for the end of a rerun, so `node:vm` has V8 break that off. */

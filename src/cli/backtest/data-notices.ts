@@ -1,10 +1,10 @@
 import type { BacktestInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import { isPrintedNote, ownNotes } from "../../backtest/inputs/extra-data.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Results } from "../../runs/performance/results.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Results } from "../../results/performance/results.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { Terminal } from "../shell/terminal.ts";
-import { findingText } from "../../runs/performance/findings/finding-text.ts";
+import { findingText } from "../../results/performance/findings/finding-text.ts";
 
 /** Prints each note and warning on the data once. Guesses come before the run, since a wrong one may be why it fails. */
 export class DataNotices {

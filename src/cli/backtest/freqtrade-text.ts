@@ -1,8 +1,8 @@
 import { printable } from "../../core/printable.ts";
 import { FREQTRADE } from "../../runs/freqtrade/declared.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { wrap } from "../../runs/report/results/results-text.ts";
-import { findingText } from "../../runs/performance/findings/finding-text.ts";
+import type { Finding } from "../../model/finding.ts";
+import { wrap } from "../../results/report/results/results-text.ts";
+import { findingText } from "../../results/performance/findings/finding-text.ts";
 
 /** All differences from Freqtrade among the findings, in 80 columns. Empty if there is none. */
 export function freqtradeText(findings: readonly Finding[]): string {

@@ -1,9 +1,9 @@
 import { LUCK, type Luck } from "../../backtest/luck/luck.ts";
-import { numberText, percentText } from "../../runs/performance/figure-text.ts";
-import type { Results } from "../../runs/performance/results.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { numberText, percentText } from "../../core/figure-text.ts";
+import type { Results } from "../../results/performance/results.ts";
+import type { Finding } from "../../model/finding.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
-import { wrap } from "../../runs/report/results/results-text.ts";
+import { wrap } from "../../results/report/results/results-text.ts";
 
 /**
  * The verdict was asked for, so it gets a paragraph of its own, also if it is good.

@@ -2,7 +2,7 @@ import type { AdviceJob, AdviceSession } from "../../backtest/advice/advice-sess
 import { advisersOf, pricedServicesOf } from "../../backtest/advice/advised.ts";
 import { openAdvice } from "../../backtest/advice/open-advice.ts";
 import { UserError } from "../../core/errors.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";

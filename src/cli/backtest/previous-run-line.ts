@@ -1,6 +1,6 @@
 import { printable } from "../../core/printable.ts";
 import { previousRunOf } from "../../runs/comparison/previous-run.ts";
-import { percentText, signed } from "../../runs/performance/figure-text.ts";
+import { percentText, signed } from "../../core/figure-text.ts";
 import { commandLine } from "../shell/shell-word.ts";
 
 const CHANGES_NAMED = 2;

@@ -1,7 +1,7 @@
 import { REPEAT } from "../../backtest/repeat/one-run.ts";
-import type { Results } from "../../runs/performance/results.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { wrap } from "../../runs/report/results/results-text.ts";
+import type { Results } from "../../results/performance/results.ts";
+import type { Finding } from "../../model/finding.ts";
+import { wrap } from "../../results/report/results/results-text.ts";
 
 /**
  * What `--repeat` has found, or the pointer to it. Empty for a backtest without a model.

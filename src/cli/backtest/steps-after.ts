@@ -1,7 +1,7 @@
 // The step from a backtest to a desk.
 import { exchangeIn, withoutReadPairs } from "../../agents/strategy/config-parameter.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import type { TestedMarket } from "./paper-venues.ts";
 import { carriedPlan } from "./carried-plan.ts";
 import { stepToDesk } from "./desk-step.ts";

@@ -26,21 +26,21 @@ import { luckLines, withoutLuck } from "./luck-text.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { withWorkers } from "./with-workers.ts";
-import { HAS_SUPERVISOR } from "../../runs/watchdog/culprits.ts";
-import { Handover } from "../../runs/watchdog/handover.ts";
+import { HAS_SUPERVISOR } from "../../loading/watchdog/culprits.ts";
+import { Handover } from "../../loading/watchdog/handover.ts";
 import { isFromPython, outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA } from "../../backtest/inputs/extra-data.ts";
 import { WORST_PRICES } from "../../backtest/portfolio/margin-breach.ts";
 import { DataNotices } from "./data-notices.ts";
 import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
-import { keepFiles } from "../../runs/inputs/moved-files.ts";
-import { fileOfList } from "../../runs/inputs/swarm-list.ts";
-import { memberLines } from "../../runs/report/results/member-panels.ts";
+import { keepFiles } from "../../loading/inputs/moved-files.ts";
+import { fileOfList } from "../../loading/inputs/swarm-list.ts";
+import { memberLines } from "../../results/report/results/member-panels.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { openAdvisers } from "./open-advisers.ts";
 import { strategyRequest } from "./strategy-request.ts";
-import { findingText } from "../../runs/performance/findings/finding-text.ts";
+import { findingText } from "../../results/performance/findings/finding-text.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [

@@ -15,11 +15,11 @@ import {
 import { checkCandles } from "../../backtest/histories/other-history.ts";
 import { checkAllHistories } from "../../backtest/luck/luck-request.ts";
 import { withLuck } from "../../backtest/luck/backtest-luck.ts";
-import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
-import { moneyText, plural } from "../../runs/performance/figure-text.ts";
-import { summaryOf } from "../../runs/performance/result-summary.ts";
-import { resultsText } from "../../runs/report/results/results-text.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import { isSwarmFile } from "../../loading/inputs/swarm-file.ts";
+import { moneyText, plural } from "../../core/figure-text.ts";
+import { summaryOf } from "../../results/performance/result-summary.ts";
+import { resultsText } from "../../results/report/results/results-text.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { reportTableText } from "../shell/table-text.ts";
 import { createTerminal } from "../shell/terminal.ts";

@@ -21,8 +21,8 @@ import {
 } from "../../backtest/trader/fit-trader.ts";
 import { readTrader } from "../../backtest/trader/read-trader.ts";
 import type { ScenarioTrader } from "../../backtest/trader/read-trader.ts";
-import { moneyText, numberText } from "../../runs/performance/figure-text.ts";
-import { modelCaveats } from "../../runs/performance/findings/models.ts";
+import { moneyText, numberText } from "../../core/figure-text.ts";
+import { modelCaveats } from "../../results/performance/findings/models.ts";
 import { isYamlOrJson, pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
 import { extraTables, numericExtraNames } from "../../data/own/market-columns.ts";

@@ -27,8 +27,8 @@ import {
   sweepInputsOf,
   withAgent,
 } from "../../backtest/sweep/run-variant.ts";
-import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
-import { moneyText, plural } from "../../runs/performance/figure-text.ts";
+import { loadFreshModule } from "../../loading/inputs/agent-modules.ts";
+import { moneyText, plural } from "../../core/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import type { createTerminal } from "../shell/terminal.ts";

@@ -12,14 +12,14 @@ import { memberOptions } from "../../backtest/swarm/member-options.ts";
 import { tradedSeries, traderBarMs } from "../../backtest/trader/fit-trader.ts";
 import { readTrader } from "../../backtest/trader/read-trader.ts";
 import { withSharesNamed } from "../../desk/model/limits.ts";
-import { type Member, payingMembers } from "../../runs/inputs/swarm-file.ts";
-import { ofMember } from "../../runs/inputs/swarm-module.ts";
+import { type Member, payingMembers } from "../../loading/inputs/swarm-file.ts";
+import { ofMember } from "../../loading/inputs/swarm-module.ts";
 import { warningsOf } from "./backtest-command.ts";
 import { requestOfFlags } from "./backtest-options.ts";
 import { capsOf, type Entrant, entrantOf, type TraderFlags, type TraderPlan } from "./trader-plan.ts";
 import { modelsOf, usualTokensMax } from "../../backtest/advice/advice-session.ts";
 import { advisersOf, pricedServicesOf, refuseModelOptions } from "../../backtest/advice/advised.ts";
-import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
+import { adviceSettingsOf } from "../../loading/inputs/advice-options.ts";
 import { adviceRequestOf } from "./advice-flags.ts";
 
 /** Reads and checks everything before anything is paid. @throws {UserError} */

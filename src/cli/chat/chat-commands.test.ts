@@ -7,7 +7,7 @@ import type { TelegramMessage } from "../../live/alerts/telegram-reader.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
-import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
+import { readScenarioFile } from "../../loading/inputs/read-scenario.ts";
 import { withTerms } from "../trade/desk-terms.ts";
 import { ChatCommands } from "./chat-commands.ts";
 import { checkListeners } from "./chat-listener.ts";

@@ -3,9 +3,9 @@ import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { holdingText } from "../../live/desk/holdings-status.ts";
-import { moneyText, percentText, signed } from "../../runs/performance/figure-text.ts";
-import { shownName } from "../../runs/summary/shown-names.ts";
-import { memberStateText } from "../../runs/summary/swarm-summary.ts";
+import { moneyText, percentText, signed } from "../../core/figure-text.ts";
+import { shownName } from "../../results/summary/shown-names.ts";
+import { memberStateText } from "../../results/summary/swarm-summary.ts";
 import { heldBackText } from "../operate/status-text.ts";
 
 /** Of each kind of line. A phone shows no more, and Telegram takes a second for each 4,096 characters. */

@@ -6,7 +6,7 @@ import { telegramBot } from "../../live/alerts/chat-services.ts";
 import type { ReadProblem } from "../../live/alerts/telegram-reader.ts";
 import { TelegramReader } from "../../live/alerts/telegram-reader.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
-import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../loading/compiler-fault.ts";
 import { ChatCommands } from "./chat-commands.ts";
 import { CommandJournal } from "./command-journal.ts";
 import { DeskRemote } from "./desk-remote.ts";

@@ -10,7 +10,7 @@ import { fundingIntervalOf } from "../../data/funding/settle-rates.ts";
 import { zoneOfText } from "../../data/time/time-zones.ts";
 import type { SpooledBars } from "../../data/series/spooled-bars.ts";
 import { TABLE_FORMATS, writeBars } from "../../data/series/write-bars.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { ProgressBar } from "../shell/progress.ts";

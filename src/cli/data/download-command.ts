@@ -15,8 +15,8 @@ import {
 } from "../../data/download/binance-archive.ts";
 import { JOINED_FILES } from "../../data/series/settle-series.ts";
 import { TABLE_FORMATS } from "../../data/series/write-bars.ts";
-import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { isSwarmFile } from "../../loading/inputs/swarm-file.ts";
+import { plural } from "../../core/figure-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { isLocal } from "../../connectors/local.ts";
 import { nextStep, repeated } from "../shell/next-step.ts";

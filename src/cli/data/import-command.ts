@@ -3,7 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import { openSeries } from "../../data/bars.ts";
 import { importRecording, isRecording } from "../../data/recordings/import-recording.ts";
 import { WORKBOOK } from "../../data/folders/folder-choice.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
+import { grouped } from "../../core/grouped.ts";
 import type { ImportSummary } from "../../store/import/import-types.ts";
 import { type DataOptions, dataTask, outputPath, saveBars, stemOf } from "./data-task.ts";
 import { checkOutputName } from "../shell/output-name.ts";

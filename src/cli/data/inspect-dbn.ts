@@ -1,5 +1,5 @@
 import { printable } from "../../core/printable.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { contractText } from "./contract-text.ts";
 import { termsOf } from "../../connectors/databento/dbn/definition.ts";
 import { DbnDownload } from "../../connectors/databento/import/dbn-download.ts";

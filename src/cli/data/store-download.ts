@@ -4,7 +4,7 @@ import { openSeries } from "../../data/bars.ts";
 import { addDownload, refusal } from "../../data/download/add-download.ts";
 import { spooledBars, type SpooledBars } from "../../data/series/spooled-bars.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { type DataAnswer, type DataTask, factsText, saveBars } from "./data-task.ts";
 
 /**

@@ -4,7 +4,7 @@ import { installPackages } from "../../chain/local/install.ts";
 import { SOLC } from "../../chain/packages.ts";
 import { ExitCode } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 
 export interface AuditCommandOptions {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
-import type { AlertSummary } from "../../runs/summary/alerts.ts";
-import { surveillanceSection } from "../../runs/report/surveillance-section.ts";
+import type { AlertSummary } from "../../results/summary/alerts.ts";
+import { surveillanceSection } from "../../results/report/surveillance-section.ts";
 import { alertsText } from "./alerts-text.ts";
 import { sectionText } from "../simulate/summary-text.ts";
 

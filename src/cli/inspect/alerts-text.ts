@@ -1,7 +1,7 @@
-import { plural } from "../../runs/performance/figure-text.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
-import type { AlertSummary, EvidenceSummary, SurveillanceSummary } from "../../runs/summary/alerts.ts";
-import { listed } from "../../runs/report/surveillance-section.ts";
+import { plural } from "../../core/figure-text.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { AlertSummary, EvidenceSummary, SurveillanceSummary } from "../../results/summary/alerts.ts";
+import { listed } from "../../results/report/surveillance-section.ts";
 import { styled, table } from "../shell/terminal.ts";
 
 /** Events of an alert's evidence that are shown; `--json` has all of them. */

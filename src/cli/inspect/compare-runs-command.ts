@@ -2,9 +2,9 @@ import { ExitCode } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { type ComparedRun, compareRuns, type RunComparison } from "../../runs/comparison/compare-runs.ts";
 import { type ComparisonTables, comparisonTables } from "../../runs/comparison/comparison-tables.ts";
-import { percentText, plural, signed } from "../../runs/performance/figure-text.ts";
-import { heightMark } from "../../runs/report/sparkline.ts";
-import { wrap } from "../../runs/report/results/results-text.ts";
+import { percentText, plural, signed } from "../../core/figure-text.ts";
+import { heightMark } from "../../results/report/sparkline.ts";
+import { wrap } from "../../results/report/results/results-text.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 
 const CURVE_COLUMNS = 64;

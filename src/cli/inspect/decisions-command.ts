@@ -10,7 +10,7 @@ import { decisionsText } from "./decisions-text.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { refuseContest } from "../../runs/run-directory.ts";
 import { isRefusal, orderSteps, unusedReply } from "../../runs/decisions/question-parts.ts";
-import { BACKTEST_FILE } from "../../runs/kinds/run-files.ts";
+import { BACKTEST_FILE } from "../../results/kinds/run-files.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { paperRunOf } from "../../live/paper/paper-folders.ts";
 

@@ -1,11 +1,11 @@
 // Which rows of a real desk's log `export` takes, and how it writes them.
-import { groupOf, type LoggedRow, strategiesOf } from "../../backtest/parity/session-log.ts";
+import { groupOf, type LoggedRow, strategiesOf } from "../../runs/compliance-log/session-log.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { LogFilter } from "../../runs/compliance-log/log-filter.ts";
 import { parseQuery } from "../../runs/compliance-log/log-query.ts";
 import { LogRow } from "../../runs/compliance-log/log-row.ts";
-import { columnPlace } from "../../runs/events/columns.ts";
+import { columnPlace } from "../../results/events/columns.ts";
 import { hint } from "../../world/scenario/name-checks.ts";
 import { spanOf } from "./desk-span.ts";
 import { type TapedResults, utcOf } from "./desk-tapes.ts";

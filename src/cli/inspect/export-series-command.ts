@@ -9,7 +9,7 @@ import { departed, departureText } from "../../runs/departure-text.ts";
 import { reopenRun } from "../../runs/reopen-run.ts";
 import { Divergence } from "../../runs/journal-verifier.ts";
 import { type JournalOutline, readOutline, replayRun } from "../../runs/replay-run.ts";
-import { countText } from "../../runs/report/summary-section.ts";
+import { countText } from "../../core/grouped.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { SERIES_FILE, writeSeries } from "../../runs/series.ts";
 import { queryOf } from "./export-command.ts";

@@ -4,10 +4,10 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { changeText, interventionText, isIntervention } from "../../runs/interventions.ts";
 import type { ReplayPoint } from "./replay-point.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
-import type { LoadedFiles } from "../../runs/inputs/load-files.ts";
-import type { Manifest } from "../../runs/manifest.ts";
-import { currentCommit, currentVersions, runNameOf } from "../../runs/manifest.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { LoadedFiles } from "../../loading/inputs/load-files.ts";
+import type { Manifest } from "../../loading/manifest.ts";
+import { currentCommit, currentVersions, runNameOf } from "../../loading/manifest.ts";
 import type { JournalOutline, Replayed } from "../../runs/replay-run.ts";
 import type { Change } from "../../world/change.ts";
 import { answeredQuestion } from "../../kernel/external-input.ts";
@@ -18,7 +18,7 @@ import { flyRecorded } from "../simulate/recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { summaryText } from "../simulate/summary-text.ts";
 import type { Terminal } from "../shell/terminal.ts";
-import { mayPayAdvisers } from "../../runs/inputs/scenario-models.ts";
+import { mayPayAdvisers } from "../../loading/inputs/scenario-models.ts";
 import { openPaidAnswers } from "../../runs/paid-answers.ts";
 
 /**

@@ -9,8 +9,8 @@ import {
   unixMsOf,
   valueText,
 } from "../../runs/decisions/question-parts.ts";
-import { modelText } from "../../runs/report/decision-rows.ts";
-import { timeText } from "../../runs/report/summary-section.ts";
+import { modelText } from "../../results/report/decision-rows.ts";
+import { timeText } from "../../results/report/summary-section.ts";
 import { failedReplyRows } from "./reply-rows.ts";
 
 /** `--json` has all of a longer text. */

@@ -4,8 +4,8 @@ import { printable } from "../../core/printable.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { departed } from "../../runs/departure-text.ts";
 import { reopenRun } from "../../runs/reopen-run.ts";
-import { contestRuns } from "../../runs/kinds/run-files.ts";
-import { kindOf, runMeantBy } from "../../runs/kinds/run-kinds.ts";
+import { contestRuns } from "../../results/kinds/run-files.ts";
+import { kindOf, runMeantBy } from "../../results/kinds/run-kinds.ts";
 import {
   type Departure,
   type JournalOutline,
@@ -23,9 +23,9 @@ import { replayFailure } from "./replay-failure.ts";
 import { parsePoint } from "./replay-point.ts";
 import { stateText } from "./state-text.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
-import { historySections } from "../../runs/report/history-section.ts";
-import { summarizeHistory } from "../../runs/summary/history-summary.ts";
+import { announceStandIns } from "../../loading/inputs/stand-ins.ts";
+import { historySections } from "../../results/report/history-section.ts";
+import { summarizeHistory } from "../../results/summary/history-summary.ts";
 import { sectionText } from "../simulate/summary-text.ts";
 
 export interface ReplayCommandOptions {

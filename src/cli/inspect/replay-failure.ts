@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { ActorFailure } from "../../kernel/actor-failure.ts";
 import { Divergence } from "../../runs/journal-verifier.ts";
-import type { Manifest } from "../../runs/manifest.ts";
+import type { Manifest } from "../../loading/manifest.ts";
 import type { RunDirectory } from "../../runs/run-directory.ts";
 import { diverged } from "./proof-text.ts";
 import { failed } from "../simulate/recorded-flight.ts";

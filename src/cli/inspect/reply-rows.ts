@@ -3,7 +3,7 @@ import { SAID_CHARS_MAX } from "../../agents/ai/model-protocol.ts";
 import type { ModelAsked } from "../../agents/decision-event.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DecisionRecord } from "../../runs/decisions/decision-record.ts";
-import { timeText } from "../../runs/report/summary-section.ts";
+import { timeText } from "../../results/report/summary-section.ts";
 
 /** A row for each request that has failed or brought nothing usable, and for the reply at which a decision has failed. */
 export function failedReplyRows({ requests, failure }: DecisionRecord): (readonly [label: string, text: string])[] {

@@ -1,4 +1,4 @@
-import { grouped } from "../../runs/summary/grouped.ts";
+import { grouped } from "../../core/grouped.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import type { BookState, WorldState } from "../../runs/state.ts";
 import { styled, table } from "../shell/terminal.ts";

@@ -1,6 +1,6 @@
 import { ExitCode } from "../../core/errors.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
-import { summarizeAlerts } from "../../runs/summary/alerts.ts";
+import { summarizeAlerts } from "../../results/summary/alerts.ts";
 import { departed, departureText } from "../../runs/departure-text.ts";
 import { reopenRun } from "../../runs/reopen-run.ts";
 import { readOutline, replayRun } from "../../runs/replay-run.ts";

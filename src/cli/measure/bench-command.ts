@@ -3,7 +3,7 @@ import { cpus } from "node:os";
 import { setFlagsFromString } from "node:v8";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { beginPhase } from "../../core/phase.ts";
-import { currentCommit, currentVersions } from "../../runs/manifest.ts";
+import { currentCommit, currentVersions } from "../../loading/manifest.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 
 export interface BenchCommandOptions {

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
-import { hasLastingImports } from "../../runs/inputs/module-hooks.ts";
-import { MEMORY_BYTES } from "../../runs/watchdog/memory-meter.ts";
-import { SAFEPOINT } from "../../runs/watchdog/safepoints.ts";
+import { hasLastingImports } from "../../loading/inputs/module-hooks.ts";
+import { MEMORY_BYTES } from "../../loading/watchdog/memory-meter.ts";
+import { SAFEPOINT } from "../../loading/watchdog/safepoints.ts";
 
 /** Node never frees a module, and keeps much of what a large job has taken. */
 const RESIDENT_BYTES_MAX = Math.min(768 * 2 ** 20, MEMORY_BYTES / 2);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
-import { pinCode, sourceOf } from "../../runs/code/kept-code.ts";
+import { pinCode, sourceOf } from "../../loading/code/kept-code.ts";
 import { codeOfStart, takeFiles } from "../trade/start-code.ts";
 import { adoptCommand } from "./adopt-command.ts";
 

@@ -16,19 +16,19 @@ import { changedFiles, findAgent } from "../../live/code/kept-agents.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { findContact } from "../../live/desk/venue-contact.ts";
 import { openAnyExchange } from "../../live/exchange-link/open-any-exchange.ts";
-import { pinCode, viewOf } from "../../runs/code/kept-code.ts";
-import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
-import { loadFiles } from "../../runs/inputs/load-files.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { pinCode, viewOf } from "../../loading/code/kept-code.ts";
+import { loadFreshAgent } from "../../loading/inputs/agent-modules.ts";
+import { loadFiles } from "../../loading/inputs/load-files.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { readDeskScenario } from "../trade/live-scenario.ts";
 import { keyWarnings, takeFiles } from "../trade/start-code.ts";
 import { isScenarioFile, isStrategyFile } from "../trade/strategy-options.ts";
 import { findDesk } from "./find-desk.ts";
-import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import { isSwarmFile, readSwarmFile } from "../../loading/inputs/swarm-file.ts";
 import { type NamedAgents, withAdopted } from "../../live/code/adopted-agents.ts";
-import { isFile } from "../../runs/code/source-files.ts";
+import { isFile } from "../../loading/code/source-files.ts";
 
 export interface AdoptOptions {
   readonly desk?: string | undefined;
@@ -138,7 +138,7 @@ async function checkLoading(record: CodeRecord, folder: DeskFolder): Promise<voi
   const brokerFiles = exchanges.map(({ brokerFile }) => brokerFile);
   for (const name of names.filter((each) => isStrategyFile(each) && !brokerFiles.includes(each))) {
     await loadFreshAgent(name);
-    if (isPythonFile(name)) (await import("../../runs/python/python-agent.ts")).checkPythonFile(name);
+    if (isPythonFile(name)) (await import("../../loading/python/python-agent.ts")).checkPythonFile(name);
   }
 }
 

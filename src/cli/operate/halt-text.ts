@@ -1,4 +1,4 @@
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import type { OutsideFlatten } from "../../live/halt/flatten-at-exchanges.ts";
 import type { OutsideHalt } from "../../live/halt/halt-from-outside.ts";
 import { styled } from "../shell/terminal.ts";

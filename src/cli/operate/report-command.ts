@@ -4,14 +4,14 @@ import { z } from "zod";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { storedResult } from "../../dashboard/run-result.ts";
-import { unfoldedText } from "../../runs/report/results/results-text.ts";
-import { hasFile, readRunJson } from "../../runs/kinds/run-files.ts";
-import { kindOf, runMeantBy, reportPathOf, type RunKind } from "../../runs/kinds/run-kinds.ts";
-import { numberText, percentText, signed } from "../../runs/performance/figure-text.ts";
-import { RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { unfoldedText } from "../../results/report/results/results-text.ts";
+import { hasFile, readRunJson } from "../../results/kinds/run-files.ts";
+import { kindOf, runMeantBy, reportPathOf, type RunKind } from "../../results/kinds/run-kinds.ts";
+import { numberText, percentText, signed } from "../../core/figure-text.ts";
+import { RESULT_FILES } from "../../results/summary/session-results.ts";
 import { readSummary, writeSessionReport } from "../../live/results/session-report.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
-import { resultFigures } from "../../runs/performance/results.ts";
+import { resultFigures } from "../../results/performance/results.ts";
 
 interface ReportOptions {
   readonly json?: boolean;

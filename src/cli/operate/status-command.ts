@@ -7,7 +7,7 @@ import { readHeartbeat } from "../../live/desk/heartbeat.ts";
 import type { LatchedKill } from "../../live/desk/kill-latch.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
 import { type Block, withDesk } from "../../desk/model/block-kinds.ts";
-import { killBlocks } from "../../trading/desk-blocks.ts";
+import { killBlocks } from "../../desk-host/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
 import { blockLines, statusText } from "./status-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";

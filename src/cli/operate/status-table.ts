@@ -1,9 +1,9 @@
 // The one table of `status`, with a row for each strategy or member.
 import { sum } from "../../core/statistics/descriptive.ts";
-import type { DeskAgentSummary, DeskSummary } from "../../runs/summary/desk-summary.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
-import { shownName } from "../../runs/summary/shown-names.ts";
-import { memberStateText, weightText } from "../../runs/summary/swarm-summary.ts";
+import type { DeskAgentSummary, DeskSummary } from "../../results/summary/desk-summary.ts";
+import { grouped } from "../../core/grouped.ts";
+import { shownName } from "../../results/summary/shown-names.ts";
+import { memberStateText, weightText } from "../../results/summary/swarm-summary.ts";
 import { table } from "../shell/terminal.ts";
 
 /** A hundredth of these would hide most amounts. */

@@ -8,7 +8,7 @@ import { statusOf } from "../../live/desk/desk-status.ts";
 import { deskScenarioText } from "../../testing/desk/desk-scenario-text.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { World } from "../../world/world.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import { deskEndingText, withLastingHolds } from "../trade/desk-ending.ts";
 import { LiveScreen } from "../trade/live-screen.ts";
 import { killText, statusText } from "./status-text.ts";

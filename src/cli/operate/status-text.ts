@@ -2,21 +2,21 @@ import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
 import { blockText, withDesk, alertDetail } from "../../desk/model/block-kinds.ts";
-import { modelLines } from "../../runs/report/decision-rows.ts";
-import { feedRows } from "../../runs/report/feed-rows.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
+import { modelLines } from "../../results/report/decision-rows.ts";
+import { feedRows } from "../../results/report/feed-rows.ts";
+import { grouped } from "../../core/grouped.ts";
 import type { DeskStatus, KillProgress } from "../../live/desk/desk-status.ts";
 import { differenceText, holdingText, waitingText } from "../../live/desk/holdings-status.ts";
 import { limitOrdersText } from "../../live/desk/limit-orders-status.ts";
 import { styled } from "../shell/terminal.ts";
 import { printable } from "../../core/printable.ts";
-import { ageText } from "../../trading/own-data/series-watch.ts";
+import { ageText } from "../../desk-host/own-data/series-watch.ts";
 import { marketName } from "../../agents/market-name.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
-import { shownName } from "../../runs/summary/shown-names.ts";
+import { shownName } from "../../results/summary/shown-names.ts";
 import { amountDecimals, amountText, statusTable } from "./status-table.ts";
 import { decidedOrderText } from "../../live/desk/latest-orders.ts";
-import { roundedProfit } from "../../runs/summary/desk-profit.ts";
+import { roundedProfit } from "../../results/summary/desk-profit.ts";
 import { namesOfAgent } from "../../desk/model/agent-names.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */

@@ -1,5 +1,5 @@
 import { setFlagsFromString } from "node:v8";
-import { saveCompiledCode } from "../../runs/compile-cache.ts";
+import { saveCompiledCode } from "../../loading/compile-cache.ts";
 
 /** Later than a command's imports, whose compile cache depends on the flags, and sooner than V8's first attempt. */
 const DELAY_MS = 5_000;

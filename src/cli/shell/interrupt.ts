@@ -1,4 +1,4 @@
-import { HAS_SUPERVISOR } from "../../runs/watchdog/culprits.ts";
+import { HAS_SUPERVISOR } from "../../loading/watchdog/culprits.ts";
 
 /** A supervisor sends one message only: that its own parent is gone. */
 const ORPHANED = HAS_SUPERVISOR ? "message" : "disconnect";

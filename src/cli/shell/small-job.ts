@@ -1,7 +1,7 @@
 // A supervisor costs a start of Node. All it adds to a backtest is to explain a full heap or a crash.
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { MEMORY_BYTES } from "../../runs/watchdog/memory-meter.ts";
+import { MEMORY_BYTES } from "../../loading/watchdog/memory-meter.ts";
 
 /** About 150,000 candles. */
 const INPUT_BYTES_MAX = 8 * 2 ** 20;

@@ -8,17 +8,17 @@ import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { getHeapStatistics } from "node:v8";
 import { ExitCode } from "../../core/errors.ts";
-import type { Culprit, Suspect, WatchdogNews } from "../../runs/watchdog/culprits.ts";
-import { LOST_HANDOVER_BYTES, SUPERVISOR_FD } from "../../runs/watchdog/culprits.ts";
-import { JOB_COUNTS, jobBytesOf, type JobSize, jobSizeOf } from "../../runs/watchdog/job-size.ts";
-import { MACHINE_BYTES } from "../../runs/watchdog/memory-meter.ts";
+import type { Culprit, Suspect, WatchdogNews } from "../../loading/watchdog/culprits.ts";
+import { LOST_HANDOVER_BYTES, SUPERVISOR_FD } from "../../loading/watchdog/culprits.ts";
+import { JOB_COUNTS, jobBytesOf, type JobSize, jobSizeOf } from "../../loading/watchdog/job-size.ts";
+import { MACHINE_BYTES } from "../../loading/watchdog/memory-meter.ts";
 import {
   fillsHeap,
   givenHeapBytes,
   hoardingText,
   tooLargeForHeapText,
   tooLargeForMachineText,
-} from "../../runs/watchdog/out-of-memory.ts";
+} from "../../loading/watchdog/out-of-memory.ts";
 import { collectorFlagsFor } from "./collector-flags.ts";
 import { DumpFilter } from "./heap-dump.ts";
 import { REPEATED_SIGNAL_MS } from "./interrupt.ts";

@@ -1,5 +1,5 @@
-import type { ReportTable, TextTable } from "../../runs/report/table.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
+import type { ReportTable, TextTable } from "../../results/report/table.ts";
+import { grouped } from "../../core/grouped.ts";
 import { styled, table } from "./terminal.ts";
 
 /** Rows of a list that are shown; the report and the JSON have all. */

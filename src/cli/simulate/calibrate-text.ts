@@ -3,7 +3,7 @@ import { twinFindings } from "../../lab/twin/report/findings.ts";
 import type { TwinFacts } from "../../lab/twin/report/tables.ts";
 import { figureTable, panelTables, remarksOf, scoreTable, titleOf } from "../../lab/twin/report/tables.ts";
 import type { Judgement } from "../../lab/twin/twin.ts";
-import { wrap } from "../../runs/report/results/results-text.ts";
+import { wrap } from "../../results/report/results/results-text.ts";
 import { reportTableText } from "../shell/table-text.ts";
 import { styled } from "../shell/terminal.ts";
 

@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
-import { refuseUnableRemote } from "../../runs/inputs/unable-remote.ts";
+import { refuseUnableRemote } from "../../loading/inputs/unable-remote.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";
 import { UserError } from "../../core/errors.ts";
 import { loadRunFiles } from "../../data/followed/desk-sources.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";
 import { settingsOf, type Variant } from "../../lab/scenario-sweep/variants.ts";
-import type { ManifestFile } from "../../runs/manifest.ts";
-import { BACKTEST_ISOLATION } from "../../runs/watchdog/watchdog.ts";
+import type { ManifestFile } from "../../loading/manifest.ts";
+import { BACKTEST_ISOLATION } from "../../loading/watchdog/watchdog.ts";
 import { World } from "../../world/world.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import { hasOnlyAiTrader, type OpenedScenario, openScenario, refuseLiveMarket } from "./open-scenario.ts";

@@ -9,8 +9,8 @@ import { contestSections, contestTitle } from "../../lab/contest/contest-section
 import type { Contest } from "../../lab/contest/contest.ts";
 import { costCeiling } from "../../lab/contest/contest.ts";
 import { runContest } from "../../lab/contest/run-contest.ts";
-import { stateKind } from "../../runs/kinds/run-files.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { stateKind } from "../../results/kinds/run-files.ts";
+import { plural } from "../../core/figure-text.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import type { FlightParts } from "./recorded-flight.ts";
@@ -19,8 +19,8 @@ import { shellWord } from "../shell/shell-word.ts";
 import { sectionText } from "./summary-text.ts";
 import { seconds, styled } from "../shell/terminal.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { isUnpriced, modelUsersOf } from "../../runs/inputs/scenario-models.ts";
-import { neverAnswered } from "../../trading/decision-log.ts";
+import { isUnpriced, modelUsersOf } from "../../loading/inputs/scenario-models.ts";
+import { neverAnswered } from "../../desk-host/decision-log.ts";
 
 /** Records every run of a contest below one folder, and reports the comparison. @returns the exit code */
 export async function flyContest(

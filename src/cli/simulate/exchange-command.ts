@@ -2,7 +2,7 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
+import { readSingleRun } from "../../loading/inputs/read-scenario.ts";
 import type { ControlAnswer, ControlRequest } from "../../exchange/control.ts";
 import { applyControl, checkControl, listenForCommands, sendCommand } from "../../exchange/control.ts";
 import type { ExchangeOptions } from "../../exchange/exchange-server.ts";

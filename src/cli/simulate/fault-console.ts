@@ -3,7 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { DirectiveInput } from "../../kernel/external-input.ts";
 import type { VirtualDriver } from "../../kernel/virtual-driver.ts";
-import { Handover } from "../../runs/watchdog/handover.ts";
+import { Handover } from "../../loading/watchdog/handover.ts";
 import { LineSplitter } from "../../store/import/line-splitter.ts";
 import { FaultCommands } from "../../world/fault-commands.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

@@ -17,10 +17,10 @@ import {
 } from "../../lab/scenario-sweep/sweep-result.ts";
 import { chosenMeasures, HOW_TO_READ, measureTable, sweepTitle } from "../../lab/scenario-sweep/sweep-tables.ts";
 import { variantsOf } from "../../lab/scenario-sweep/variants.ts";
-import { keepFiles } from "../../runs/inputs/moved-files.ts";
-import { mayPayAdvisers, modelUsersOf } from "../../runs/inputs/scenario-models.ts";
-import { stateKind } from "../../runs/kinds/run-files.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { keepFiles } from "../../loading/inputs/moved-files.ts";
+import { mayPayAdvisers, modelUsersOf } from "../../loading/inputs/scenario-models.ts";
+import { stateKind } from "../../results/kinds/run-files.ts";
+import { plural } from "../../core/figure-text.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { runAlone } from "../../lab/compare/run-alone.ts";
-import { spanText } from "../../runs/performance/figure-text.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
+import { spanText } from "../../core/figure-text.ts";
+import type { Summary } from "../../results/summary/summary.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";

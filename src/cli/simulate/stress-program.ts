@@ -40,7 +40,7 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) === "cli";
 
   command.action(async (files: string[], flags: StressFlags & { readonly runs: string }) => {
-    const file = (await import("../../runs/inputs/swarm-list.ts")).fileOfList(files, flags.runs);
+    const file = (await import("../../loading/inputs/swarm-list.ts")).fileOfList(files, flags.runs);
     if (flags.data !== undefined || flags.market === undefined) {
       const foreign = TWIN_ONLY.find((name) => isGiven(name));
       if (foreign !== undefined)

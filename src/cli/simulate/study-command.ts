@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { beginPhase } from "../../core/phase.ts";
-import { stateKind } from "../../runs/kinds/run-files.ts";
+import { stateKind } from "../../results/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { packStudy } from "../../lab/fleet/pack-work.ts";
 import { STUDIES, findStudy } from "../../lab/studies/registry.ts";

@@ -1,11 +1,11 @@
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Results } from "../../runs/performance/results.ts";
-import { resultsText } from "../../runs/report/results/results-text.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
-import type { SummarySection } from "../../runs/report/summary-section.ts";
-import { timeText } from "../../runs/report/summary-section.ts";
-import { summarySections } from "../../runs/report/summary-sections.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Results } from "../../results/performance/results.ts";
+import { resultsText } from "../../results/report/results/results-text.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { SummarySection } from "../../results/report/summary-section.ts";
+import { timeText } from "../../results/report/summary-section.ts";
+import { summarySections } from "../../results/report/summary-sections.ts";
+import type { Summary } from "../../results/summary/summary.ts";
 import { tableText } from "../shell/table-text.ts";
 import { compact, styled } from "../shell/terminal.ts";
 

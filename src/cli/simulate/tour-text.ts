@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { moneyText, plural, signed } from "../../runs/performance/figure-text.ts";
-import { timeText } from "../../runs/report/summary-section.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
+import { moneyText, plural, signed } from "../../core/figure-text.ts";
+import { timeText } from "../../results/report/summary-section.ts";
+import type { Summary } from "../../results/summary/summary.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { styled, table } from "../shell/terminal.ts";
 

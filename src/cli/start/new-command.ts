@@ -4,7 +4,7 @@ import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { brokerNameOf, whyNoBrokerFile } from "../../model/broker-name.ts";
-import { pythonCommand } from "../../runs/python/python-process.ts";
+import { pythonCommand } from "../../loading/python/python-process.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import {
   agentTemplate,

@@ -1,7 +1,7 @@
 import { dividedAdvice } from "../../agents/advice/adviser.ts";
 import { refuseModelOptions } from "../../backtest/advice/advised.ts";
 import { UserError } from "../../core/errors.ts";
-import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
+import { adviceSettingsOf } from "../../loading/inputs/advice-options.ts";
 import { type AdviceFlags, adviceRequestOf } from "../backtest/advice-flags.ts";
 import type { StrategyFile } from "./strategy-file.ts";
 

@@ -2,7 +2,7 @@
 import type { ChatService } from "../../desk/monitor/escalation.ts";
 import { ChatNotices } from "../../live/alerts/chat-notices.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
 import { marginedAssets } from "../../world/scenario/described-instruments.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import { brokerFilesOf } from "../../world/scenario/exchange-venues.ts";

@@ -1,10 +1,10 @@
-import { deskDetails } from "../../runs/report/desk-section.ts";
-import { countsText } from "../../runs/report/summary-section.ts";
-import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
+import { deskDetails } from "../../results/report/desk-section.ts";
+import { countsText } from "../../results/report/summary-section.ts";
+import type { DeskSummary } from "../../results/summary/desk-summary.ts";
 import { namesOfAgent } from "../../desk/model/agent-names.ts";
-import { blocksOf } from "../../trading/desk-blocks.ts";
-import type { Desk } from "../../trading/desk.ts";
-import { withHolds } from "../../trading/strategy-holds.ts";
+import { blocksOf } from "../../desk-host/desk-blocks.ts";
+import type { Desk } from "../../desk-host/desk.ts";
+import { withHolds } from "../../desk-host/strategy-holds.ts";
 import { amountText, statusTable } from "../operate/status-table.ts";
 import { tableText } from "../shell/table-text.ts";
 import { styled } from "../shell/terminal.ts";

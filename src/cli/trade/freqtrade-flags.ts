@@ -7,7 +7,7 @@ import { UserError } from "../../core/errors.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 import { exchangeOf, refusePlayMoney } from "../../runs/freqtrade/config-options.ts";
 import { freqtradeRunOf, mayBeFreqtrades } from "../../runs/freqtrade/config-run.ts";
-import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../loading/inputs/agent-modules.ts";
 import { askedRunOf, type Configured, readConfigFlags } from "./config-flags.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import type { Mode } from "./trade-plan.ts";

@@ -5,11 +5,11 @@ import { LOSS_NAMES } from "../../desk/model/limits.ts";
 import { findAgent } from "../../live/code/kept-agents.ts";
 import { type DeskFolder, readText } from "../../live/desk/desk-folder.ts";
 import { MADE_SCENARIO_FILE, readTerms } from "../../live/desk/migrate-folder.ts";
-import { makeOnTrial, withAnyGrids } from "../../runs/inputs/bar-desks.ts";
-import { deskExportOf } from "../../runs/inputs/desk-fields/desk-export.ts";
-import type { Fields } from "../../runs/inputs/desk-fields/merged-fields.ts";
-import type { StatedLimit } from "../../runs/inputs/desk-fields/stated-desk.ts";
-import { sameLimitIn } from "../../runs/inputs/desk-fields/stated-limits.ts";
+import { makeOnTrial, withAnyGrids } from "../../loading/inputs/bar-desks.ts";
+import { deskExportOf } from "../../loading/inputs/desk-fields/desk-export.ts";
+import type { Fields } from "../../loading/inputs/desk-fields/merged-fields.ts";
+import type { StatedLimit } from "../../loading/inputs/desk-fields/stated-desk.ts";
+import { sameLimitIn } from "../../loading/inputs/desk-fields/stated-limits.ts";
 import { withGroupsOff } from "../../world/scenario/off-groups.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -20,7 +20,7 @@ import { type StrategyScenario, yamlOf } from "./stated-scenario.ts";
 import { givenLimits } from "./strategy-limits.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { termLine } from "./terms-text.ts";
-import { Disagreement } from "../../runs/inputs/desk-fields/stricter-value.ts";
+import { Disagreement } from "../../loading/inputs/desk-fields/stricter-value.ts";
 
 /** The parts of a made scenario's text that a start without its strategy changes. */
 interface MadeFields {

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
-import { withDesks } from "../../runs/inputs/bar-desks.ts";
-import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
-import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
+import { withDesks } from "../../loading/inputs/bar-desks.ts";
+import { readSingleRun } from "../../loading/inputs/read-scenario.ts";
+import { withRecordingDate } from "../../loading/inputs/recording-date.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { ScenarioUse } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

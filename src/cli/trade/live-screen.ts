@@ -1,4 +1,4 @@
-import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
+import { decimalsToShow, grouped } from "../../core/grouped.ts";
 import type { PaperDesk, Quiet } from "../../live/paper/paper-trading.ts";
 import { isPaused, statusText } from "../operate/status-text.ts";
 import { styled } from "../shell/terminal.ts";

@@ -8,7 +8,7 @@ import { findCode } from "../../live/code/code-record.ts";
 import type { CodePlace, DeskCode } from "../../live/code/desk-code.ts";
 import { changedFiles } from "../../live/code/kept-agents.ts";
 import { journalStateOf } from "../../live/desk/migrate-folder.ts";
-import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { loadFreshAgent } from "../../loading/inputs/agent-modules.ts";
 import { whyCodeIsOff, withGroupsOff } from "../../world/scenario/off-groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { memberColumnOf, publisherFor, readingOrder } from "../../agents/strategy/member-columns.ts";
 import { UserError } from "../../core/errors.ts";
 import { sourcesOf } from "../../data/followed/desk-sources.ts";
-import { viewOf } from "../../runs/code/kept-code.ts";
+import { viewOf } from "../../loading/code/kept-code.ts";
 import {
   isSwarmFile,
   isTrader,
@@ -12,8 +12,8 @@ import {
   type Swarm,
   swarmOfFiles,
   withChanges,
-} from "../../runs/inputs/swarm-file.ts";
-import { ofMember } from "../../runs/inputs/swarm-module.ts";
+} from "../../loading/inputs/swarm-file.ts";
+import { ofMember } from "../../loading/inputs/swarm-module.ts";
 import { pairs } from "../backtest/backtest-options.ts";
 import { extraDataOf } from "./extra-data.ts";
 import { layersFor, type OpenedMember, openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";

@@ -16,7 +16,7 @@ import { isScenarioFile } from "./strategy-options.ts";
 import { claimFolder } from "../../live/desk/folder-owner.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { checkChats } from "../../live/alerts/chat-services.ts";
-import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
+import { LIST_NAME } from "../../loading/inputs/swarm-file.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { strategyNameOf } from "./strategy-file.ts";
 

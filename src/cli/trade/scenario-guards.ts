@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { UserError } from "../../core/errors.ts";
 import { defaultShare, LOSS_LIMITS } from "../../desk/model/limits.ts";
 import type { KeptTerms } from "../../live/desk/kept-terms.ts";
-import { type FileDesk, withFileDesks } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
+import { type FileDesk, withFileDesks } from "../../loading/inputs/desk-fields/files-in-scenario.ts";
 import type { DeskSpec, LimitSpec } from "../../world/scenario/desk-schema.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

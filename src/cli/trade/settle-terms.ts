@@ -15,7 +15,7 @@ import { divideBudget } from "./budget-shares.ts";
 import { type DeskTerms, type Terms, withTerms } from "./desk-terms.ts";
 import type { StartingDesk, TradeOptions, TradePlan } from "./trade-plan.ts";
 import { relative } from "node:path";
-import { type FileDesk, fileDesksOf, withFileDesks } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
+import { type FileDesk, fileDesksOf, withFileDesks } from "../../loading/inputs/desk-fields/files-in-scenario.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { guardsOf, unreadWarnings, withGuards } from "./scenario-guards.ts";
 import { withConsole } from "../../backtest/host/agent-console.ts";

@@ -5,13 +5,13 @@ import type { ChatService } from "../../desk/monitor/escalation.ts";
 import { ChatNotices } from "../../live/alerts/chat-notices.ts";
 import { type CodePlace, DeskCode } from "../../live/code/desk-code.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
-import { CULPRITS } from "../../runs/watchdog/culprits.ts";
+import { CULPRITS } from "../../loading/watchdog/culprits.ts";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { commandLine } from "../shell/shell-word.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
-import { viewOf } from "../../runs/code/kept-code.ts";
-import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import { viewOf } from "../../loading/code/kept-code.ts";
+import { isSwarmFile, readSwarmFile } from "../../loading/inputs/swarm-file.ts";
 
 const LOOK_MS = 100;
 

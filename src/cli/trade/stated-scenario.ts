@@ -1,19 +1,19 @@
 // Lays what the files say under `desk` over the scenario that a command line stands for.
 import { Document, isCollection, visit } from "yaml";
 import { UserError } from "../../core/errors.ts";
-import { asMember, renamed, scopedLimitText, withStatedLimits } from "../../runs/inputs/desk-fields/member-desks.ts";
-import { type Fields, leavesOf, mergedFields } from "../../runs/inputs/desk-fields/merged-fields.ts";
-import type { StatedDesk, StatedLimit } from "../../runs/inputs/desk-fields/stated-desk.ts";
-import { limitsBeneath, sameLimitIn } from "../../runs/inputs/desk-fields/stated-limits.ts";
-import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
-import { deskProblems } from "../../runs/inputs/desk-fields/files-in-scenario.ts";
-import { Disagreement, stricterCriterion, stricterLimit } from "../../runs/inputs/desk-fields/stricter-value.ts";
+import { asMember, renamed, scopedLimitText, withStatedLimits } from "../../loading/inputs/desk-fields/member-desks.ts";
+import { type Fields, leavesOf, mergedFields } from "../../loading/inputs/desk-fields/merged-fields.ts";
+import type { StatedDesk, StatedLimit } from "../../loading/inputs/desk-fields/stated-desk.ts";
+import { limitsBeneath, sameLimitIn } from "../../loading/inputs/desk-fields/stated-limits.ts";
+import type { LimitTexts } from "../../loading/inputs/swarm-file.ts";
+import { deskProblems } from "../../loading/inputs/desk-fields/files-in-scenario.ts";
+import { Disagreement, stricterCriterion, stricterLimit } from "../../loading/inputs/desk-fields/stricter-value.ts";
 import { desk as deskSchema } from "../../world/scenario/desk-schema.ts";
 import { lacksListings } from "../../world/scenario/exchange-venues.ts";
 import { member } from "../../world/scenario/member.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import { loosenedGuards, loosens } from "../../runs/inputs/desk-fields/loosened-guards.ts";
+import { loosenedGuards, loosens } from "../../loading/inputs/desk-fields/loosened-guards.ts";
 import { scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { termLine } from "./terms-text.ts";

@@ -30,7 +30,7 @@ import { extraDataEndMs } from "./extra-data.ts";
 import type { MadeScenario, Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
 import { codeOfStart, takeFiles } from "./start-code.ts";
 import { namedSwarm, openSwarm } from "./open-swarm.ts";
-import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
+import { LIST_NAME } from "../../loading/inputs/swarm-file.ts";
 import { hasOwnExchanges } from "./cash-division.ts";
 import { changedGuardWarnings } from "./changed-guards.ts";
 import { checkRestart, earlierDeskWarnings } from "./changed-exchanges.ts";

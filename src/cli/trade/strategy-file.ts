@@ -5,9 +5,9 @@ import { barSettingsOf, hasOnBars, onBarsOf } from "../../agents/strategy/declar
 import { intervalText, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
-import { loadFreshAgent, modulesOf } from "../../runs/inputs/agent-modules.ts";
-import { makeOnTrial } from "../../runs/inputs/bar-desks.ts";
-import { readText } from "../../runs/inputs/read-text.ts";
+import { loadFreshAgent, modulesOf } from "../../loading/inputs/agent-modules.ts";
+import { makeOnTrial } from "../../loading/inputs/bar-desks.ts";
+import { readText } from "../../loading/inputs/read-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { isLocal, LOCAL_PRICES } from "../../connectors/local.ts";
 import {
@@ -28,7 +28,7 @@ import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-sett
 import { pairKey } from "../../core/symbol-spelling.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import { spellingWarnings, speltForDesk } from "./spelt-markets.ts";
-import type { LimitTexts, Swarm } from "../../runs/inputs/swarm-file.ts";
+import type { LimitTexts, Swarm } from "../../loading/inputs/swarm-file.ts";
 import {
   checkFullNames,
   listedIn,
@@ -40,8 +40,8 @@ import {
 } from "./exchange-listings.ts";
 import { readsFundingRate } from "../../backtest/replay/strategy-sources.ts";
 import { type Training, trainingsOf } from "../../backtest/inputs/trained-models.ts";
-import { deskExportOf } from "../../runs/inputs/desk-fields/desk-export.ts";
-import type { StatedDesk } from "../../runs/inputs/desk-fields/stated-desk.ts";
+import { deskExportOf } from "../../loading/inputs/desk-fields/desk-export.ts";
+import type { StatedDesk } from "../../loading/inputs/desk-fields/stated-desk.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 import { freqtradeFileOf } from "../../runs/freqtrade/declared.ts";
 

@@ -10,7 +10,7 @@ import {
   withSharesNamed,
 } from "../../desk/model/limits.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import { stricter } from "../../runs/inputs/swarm-limits.ts";
+import { stricter } from "../../loading/inputs/swarm-limits.ts";
 import type { ExistingDesk } from "./desk-currency.ts";
 import type { StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";

@@ -110,5 +110,5 @@ export function isStrategyFile(path: string): boolean {
 /** Whether a command's files are one scenario, and neither a strategy nor a swarm. */
 export async function isScenarioFile(files: readonly string[]): Promise<boolean> {
   if (files.length > 1 || isStrategyFile(files[0])) return false;
-  return !(await import("../../runs/inputs/swarm-file.ts")).isSwarmFile(files[0]);
+  return !(await import("../../loading/inputs/swarm-file.ts")).isSwarmFile(files[0]);
 }

@@ -1,8 +1,8 @@
 // The parts of a scenario that put a swarm's members on one desk.
 import { intervalText } from "../../core/bar-interval.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
-import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
-import { limitsOfSwarm } from "../../runs/inputs/swarm-limits.ts";
+import type { LimitTexts } from "../../loading/inputs/swarm-file.ts";
+import { limitsOfSwarm } from "../../loading/inputs/swarm-limits.ts";
 import { AI_TRADER } from "../../world/scenario/ai-trader-schema.ts";
 import type { OpenedMember, OpenedSwarm } from "./strategy-file.ts";
 import { termLine } from "./terms-text.ts";

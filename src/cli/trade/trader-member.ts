@@ -1,9 +1,9 @@
 // An AI trader as a member of a swarm: its settings and limits come from its scenario, its money and market from the swarm.
 import { UserError } from "../../core/errors.ts";
-import { sourceOf } from "../../runs/code/kept-code.ts";
-import { readScenarioFile, readScenarioText } from "../../runs/inputs/read-scenario.ts";
-import type { LimitTexts, Member } from "../../runs/inputs/swarm-file.ts";
-import { stricter } from "../../runs/inputs/swarm-limits.ts";
+import { sourceOf } from "../../loading/code/kept-code.ts";
+import { readScenarioFile, readScenarioText } from "../../loading/inputs/read-scenario.ts";
+import type { LimitTexts, Member } from "../../loading/inputs/swarm-file.ts";
+import { stricter } from "../../loading/inputs/swarm-limits.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import { venueNameOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

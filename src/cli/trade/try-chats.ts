@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { isatty } from "node:tty";
-import { CULPRITS } from "../../runs/watchdog/culprits.ts";
+import { CULPRITS } from "../../loading/watchdog/culprits.ts";
 import { tryChat } from "../../live/alerts/chat-queue.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../live/desk/heartbeat.ts";

@@ -7,7 +7,7 @@ import type { OrderReplacement, OutgoingOrder, VenueEvent } from "../../desk/mod
 import type { FeedRules } from "../../model/feed-rules.ts";
 import { RecordKind } from "../../model/record.ts";
 import { borrowedRecords, readStructured } from "../../model/structured.ts";
-import type { LineNote, VenueAdapter, VenueAdapterOptions } from "../../trading/venue-adapter.ts";
+import type { LineNote, VenueAdapter, VenueAdapterOptions } from "../../desk-host/venue-adapter.ts";
 
 /** `top` and `watch` stand for the feed's `followTop` and `watchBook`. */
 export type LineStream = FeedStream | "top" | "watch";

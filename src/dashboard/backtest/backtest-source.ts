@@ -5,7 +5,7 @@ import { ChartReader } from "../../runs/charts/chart-reader.ts";
 import type { RunResult, Update } from "../../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
 import type { Trades, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
-import { BACKTEST_FILE, hasFile, readRunJson } from "../../runs/kinds/run-files.ts";
+import { BACKTEST_FILE, hasFile, readRunJson } from "../../results/kinds/run-files.ts";
 import { storedResult } from "../run-result.ts";
 import { StoredCharts, chartWithoutCandles } from "./stored-charts.ts";
 import { endOfCharts, endOfTables, type StoredEnd, NO_HISTORY } from "./stored-end.ts";

@@ -12,9 +12,9 @@ import type {
 } from "../../runs/dashboard/trades/trade-views.ts";
 import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
-import { hasFile } from "../../runs/kinds/run-files.ts";
-import type { ExitLevels, RoundTrip } from "../../runs/performance/track-record.ts";
-import { legsOf } from "../../runs/performance/whole-trades.ts";
+import { hasFile } from "../../results/kinds/run-files.ts";
+import type { ExitLevels, RoundTrip } from "../../results/performance/track-record.ts";
+import { legsOf } from "../../results/performance/whole-trades.ts";
 import { storedCandles } from "./stored-candles.ts";
 
 /** A backtest's charts, from its `charts.bin`. Each call throws a `UserError` if a file is damaged. */

@@ -2,7 +2,7 @@
 import { basename, dirname } from "node:path";
 import type { ChartReader } from "../../runs/charts/chart-reader.ts";
 import type { AgentView, DashboardState, History, Row } from "../../runs/dashboard/state.ts";
-import { storedTable } from "../../runs/kinds/stored-table.ts";
+import { storedTable } from "../../results/kinds/stored-table.ts";
 
 /** Only a replay counts a backtest's events. No moment has a higher number than this. */
 const END_EVENT = Number.MAX_SAFE_INTEGER;

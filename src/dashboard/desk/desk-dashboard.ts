@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import { extname, resolve } from "node:path";
 import { errorText } from "../../core/errors.ts";
-import type { SessionRecorder } from "../../backtest/parity/session-recorder.ts";
+import type { SessionRecorder } from "../../runs/tapes/session-recorder.ts";
 import { smallHeapFlags } from "../../live/desk/small-processes.ts";
 import type { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { errorText, UserError } from "../../core/errors.ts";
 import { areAlike, nextToRelease } from "../../desk/monitor/kill-sources.ts";
-import type { WrittenTape } from "../../backtest/parity/session-tape.ts";
+import type { WrittenTape } from "../../runs/tapes/session-tape.ts";
 import type { Update } from "../../runs/dashboard/protocol.ts";
 import { filterHistory, joined, reduce } from "../../runs/dashboard/reduce.ts";
 import type { DashboardState, DeskView, KillView, Row, RunStatus } from "../../runs/dashboard/state.ts";

@@ -6,7 +6,7 @@ import { belowZero } from "../../runs/dashboard/reduce.ts";
 import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
 import { HistoryTables } from "../../runs/dashboard/history-tables.ts";
 import type { DashboardState, History, IntentRow } from "../../runs/dashboard/state.ts";
-import type { EquityRow, FillRow } from "../../runs/summary/session-results.ts";
+import type { EquityRow, FillRow } from "../../results/summary/session-results.ts";
 import { resultRows, sampledEquity } from "../trades/result-rows.ts";
 
 export interface DeskResultsPlace {

@@ -6,9 +6,9 @@ import { RowFile } from "../../live/results/row-file.ts";
 import type { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import { belowZero, ROWS_MAX } from "../../runs/dashboard/reduce.ts";
 import type { IntentRow, RunInfo } from "../../runs/dashboard/state.ts";
-import { RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { RESULT_FILES } from "../../results/summary/session-results.ts";
 import { writeAtomically } from "../../store/write-atomically.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { resultRows } from "../trades/result-rows.ts";
 
 /** The file is written anew once it has this many lines. */

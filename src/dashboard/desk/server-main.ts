@@ -10,7 +10,7 @@ import { DashboardServer } from "../dashboard-server.ts";
 import { type ChartAnswer, type ChartQuestion, DeskCharts } from "./desk-charts.ts";
 import { type DeskMessage, DeskSource } from "./desk-source.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
-import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../loading/compiler-fault.ts";
 
 avoidCompilerFault();
 

@@ -8,7 +8,7 @@ import { type BacktestOptions, type BacktestRecord, openBacktest, runBacktest } 
 import { rerunBacktest } from "../../backtest/replay/rerun-backtest.ts";
 import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
 import { UserError } from "../../core/errors.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { swarmOf } from "../../loading/inputs/swarm-module.ts";
 import { BacktestFeed } from "./backtest-feed.ts";
 import type { Playback, RunLocation } from "./playback.ts";
 import { SwarmFeed } from "./swarm-feed.ts";

@@ -5,18 +5,18 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { changedRulesText, isOfEarlierEdition } from "../../core/edition.ts";
 import { errorText, UserError } from "../../core/errors.ts";
-import { decidesAsTaped } from "../../backtest/parity/decisions.ts";
-import { findTapes } from "../../backtest/parity/parity.ts";
-import { TapedDesk } from "../../backtest/parity/rerun-session.ts";
-import type { TapeHeader, TapeLine, WrittenTape } from "../../backtest/parity/session-tape.ts";
-import { readTape } from "../../backtest/parity/session-tape.ts";
+import { decidesAsTaped } from "../../runs/tapes/decisions.ts";
+import { findTapes } from "../../runs/tapes/find-tapes.ts";
+import { TapedDesk } from "../../runs/tapes/rerun-session.ts";
+import type { TapeHeader, TapeLine, WrittenTape } from "../../runs/tapes/session-tape.ts";
+import { readTape } from "../../runs/tapes/session-tape.ts";
 import { DashboardFeed } from "../../runs/dashboard/feed.ts";
-import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
-import { locateCode } from "../../runs/inputs/load-files.ts";
-import type { Whereabouts } from "../../runs/inputs/moved-files.ts";
-import { isPaperAccount, readRunJson } from "../../runs/kinds/run-files.ts";
+import { loadFreshAgent } from "../../loading/inputs/agent-modules.ts";
+import { locateCode } from "../../loading/inputs/load-files.ts";
+import type { Whereabouts } from "../../loading/inputs/moved-files.ts";
+import { isPaperAccount, readRunJson } from "../../results/kinds/run-files.ts";
 import type { Playback, RunLocation } from "./playback.ts";
-import { RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { RESULT_FILES } from "../../results/summary/session-results.ts";
 import { capitalOf } from "../../live/results/desk-results.ts";
 
 const RECOMPUTED =

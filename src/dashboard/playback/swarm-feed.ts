@@ -8,8 +8,8 @@ import { type Draft, HistoryTables } from "../../runs/dashboard/history-tables.t
 import type { Update } from "../../runs/dashboard/protocol.ts";
 import { BACKTEST_BARS_MAX } from "../../runs/dashboard/reduce.ts";
 import type { AgentView, PointRow, RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
-import { percentText } from "../../runs/performance/figure-text.ts";
-import type { MemberTrack } from "../../runs/performance/track-record.ts";
+import { percentText } from "../../core/figure-text.ts";
+import type { MemberTrack } from "../../results/performance/track-record.ts";
 import { decisionListener } from "../../runs/dashboard/decision-rows.ts";
 import type { SwarmQuestions } from "./swarm-questions.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
-import { KIND_FILE, statedKind } from "../../runs/kinds/run-files.ts";
-import { RUN_MARKS } from "../../runs/kinds/run-kinds.ts";
+import { KIND_FILE, statedKind } from "../../results/kinds/run-files.ts";
+import { RUN_MARKS } from "../../results/kinds/run-kinds.ts";
 
 const DEPTH_MAX = 5;
 /** Sweeps, backtests and downloads keep their caches and trials here. */

@@ -3,7 +3,7 @@ import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
 import { openRun } from "../open-run.ts";
 import type { ArchiveOptions } from "../run-archive.ts";
-import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../loading/compiler-fault.ts";
 
 avoidCompilerFault();
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { rowsOf } from "../../runs/performance/sources/session-record.ts";
-import type { EquityRow } from "../../runs/summary/session-results.ts";
-import { RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { rowsOf } from "../../results/performance/sources/session-record.ts";
+import type { EquityRow } from "../../results/summary/session-results.ts";
+import { RESULT_FILES } from "../../results/summary/session-results.ts";
 
 const POINTS_MAX = 600;
 

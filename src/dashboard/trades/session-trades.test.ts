@@ -8,7 +8,7 @@ import { reduce } from "../../runs/dashboard/reduce.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
 import { tradeList } from "../../runs/dashboard/trades/trade-list.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../testing/desk/unattended-desk.ts";
-import { closeOperation } from "../../trading/close-position.ts";
+import { closeOperation } from "../../desk-host/close-position.ts";
 import { DeskResults } from "../../live/results/desk-results.ts";
 import { earlierStarts } from "../desk/earlier-starts.ts";
 import { SessionTrades } from "./session-trades.ts";

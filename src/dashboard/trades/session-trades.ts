@@ -3,19 +3,19 @@ import { basename, join } from "node:path";
 import { tradeChart } from "../../runs/dashboard/trades/trade-chart.ts";
 import type { ChartRow, TradeChart, Trades, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 import { tradesInMemory } from "../../runs/dashboard/trades/trade-list.ts";
-import { pairsJoined } from "../../runs/performance/hedged-trades.ts";
-import { withMembers } from "../../runs/performance/whole-trades.ts";
-import { quotedExit } from "../../runs/events/desk-fills.ts";
-import { RoundTrips } from "../../runs/performance/round-trips.ts";
-import { asQuoted, type SessionFill } from "../../runs/performance/sources/session-fills.ts";
-import type { RoundTrip } from "../../runs/performance/track-record.ts";
+import { pairsJoined } from "../../results/performance/hedged-trades.ts";
+import { withMembers } from "../../results/performance/whole-trades.ts";
+import { quotedExit } from "../../results/events/desk-fills.ts";
+import { RoundTrips } from "../../results/performance/round-trips.ts";
+import { asQuoted, type SessionFill } from "../../results/performance/sources/session-fills.ts";
+import type { RoundTrip } from "../../results/performance/track-record.ts";
 import { originUnixMsOf } from "../../live/exchange-link/exchange-journal.ts";
 import { readSummary } from "../../live/results/session-report.ts";
 import { resultRows, sampledEquity } from "./result-rows.ts";
 import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
-import { readFunding, sessionFills } from "../../runs/performance/sources/session-record.ts";
-import { fundedTrades } from "../../runs/performance/trade-funding.ts";
+import { readFunding, sessionFills } from "../../results/performance/sources/session-record.ts";
+import { fundedTrades } from "../../results/performance/trade-funding.ts";
 
 /** The trades of paper and live desks over all their starts, from their results. Money is in the reporting asset, as in `trades.csv`. */
 export class SessionTrades implements TradeSource {

@@ -7,10 +7,10 @@ import type { ChartReader } from "../../runs/charts/chart-reader.ts";
 import type { TradeLabel } from "../../runs/charts/trade-index.ts";
 import { tradesInMemory } from "../../runs/dashboard/trades/trade-list.ts";
 import type { Trades } from "../../runs/dashboard/trades/trade-views.ts";
-import { hasFile, readRunJson, regularFile } from "../../runs/kinds/run-files.ts";
-import { type StoredRow, storedTable } from "../../runs/kinds/stored-table.ts";
-import { pairsJoined } from "../../runs/performance/hedged-trades.ts";
-import type { RoundTrip } from "../../runs/performance/track-record.ts";
+import { hasFile, readRunJson, regularFile } from "../../results/kinds/run-files.ts";
+import { type StoredRow, storedTable } from "../../results/kinds/stored-table.ts";
+import { pairsJoined } from "../../results/performance/hedged-trades.ts";
+import type { RoundTrip } from "../../results/performance/track-record.ts";
 import { openWhileUsed } from "../../store/scratch-file.ts";
 
 const FILE = "trades.json";

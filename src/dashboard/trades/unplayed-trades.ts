@@ -1,5 +1,5 @@
 import type { Trades, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
-import { hasFile } from "../../runs/kinds/run-files.ts";
+import { hasFile } from "../../results/kinds/run-files.ts";
 import { endOfTables } from "../backtest/stored-end.ts";
 import { allTrades } from "./stored-trades.ts";
 

@@ -1,6 +1,6 @@
 import { namesText } from "../../core/names-text.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import { DAY_MS } from "../time/bar-time.ts";
 import type { BarFacts } from "../bar-types.ts";
 import { DEFECT_ADVICE } from "./defects.ts";

@@ -1,6 +1,6 @@
 // After Binance has settled a contract, its archive goes on publishing flat candles without volume, and funding rates.
 // Vendors pad the prices of delisted shares in the same way.
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { DAY_MS, HOUR_MS, timeText } from "../time/bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import type { Reading } from "../formats/readings.ts";

@@ -1,5 +1,5 @@
 import { namesText } from "../../core/names-text.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 
 const KINDS = {
   unreadable: ["unreadable row", "left out"],

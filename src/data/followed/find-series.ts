@@ -2,7 +2,7 @@ import { ambiguousColumn, EVERY_MARKET, marketKey, unknownColumn } from "../../a
 import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
 import type { SeriesRow } from "../../desk/model/entries/own-data-entry.ts";
-import type { SeriesName, SeriesReport } from "../../trading/own-data/own-data-service.ts";
+import type { SeriesName, SeriesReport } from "../../desk-host/own-data/own-data-service.ts";
 import type { MarketRows, OwnTable } from "../own/table-types.ts";
 import type { SeriesFile } from "./series-file.ts";
 import { distinctTexts } from "../../agents/own-data/as-of-texts.ts";

@@ -1,10 +1,10 @@
 /** The process that follows a desk's files of own data. Its argument lists them, as JSON. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { HistoryQuestion, NamesQuestion, NewsQuestion } from "../../trading/own-data/own-data-service.ts";
+import type { HistoryQuestion, NamesQuestion, NewsQuestion } from "../../desk-host/own-data/own-data-service.ts";
 import { SeriesAnswers } from "./series-answers.ts";
 import { SeriesFile, type SeriesSource } from "./series-file.ts";
-import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../loading/compiler-fault.ts";
 import { allowSlowHandshakes } from "../../store/handshake-time.ts";
 
 avoidCompilerFault();

@@ -1,5 +1,5 @@
 import type { SeriesRow } from "../../desk/model/entries/own-data-entry.ts";
-import { ROWS_A_PAGE, TEXTS_A_PAGE } from "../../trading/own-data/own-data-service.ts";
+import { ROWS_A_PAGE, TEXTS_A_PAGE } from "../../desk-host/own-data/own-data-service.ts";
 import type {
   HistoryAnswer,
   HistoryQuestion,
@@ -8,8 +8,8 @@ import type {
   NewsQuestion,
   SeriesName,
   SeriesReport,
-} from "../../trading/own-data/own-data-service.ts";
-import { newestTimeAt, rowsFor } from "../../trading/own-data/series-rows.ts";
+} from "../../desk-host/own-data/own-data-service.ts";
+import { newestTimeAt, rowsFor } from "../../desk-host/own-data/series-rows.ts";
 import { failed, findSeries } from "./find-series.ts";
 import type { SeriesFile } from "./series-file.ts";
 import { textHistory, TextSubscription } from "./text-answers.ts";

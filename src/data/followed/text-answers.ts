@@ -1,12 +1,12 @@
 import { AsOfTexts, textKey } from "../../agents/own-data/as-of-texts.ts";
-import { TEXTS_A_PAGE } from "../../trading/own-data/own-data-service.ts";
+import { TEXTS_A_PAGE } from "../../desk-host/own-data/own-data-service.ts";
 import type {
   HistoryAnswer,
   HistoryQuestion,
   SeriesName,
   SeriesReport,
-} from "../../trading/own-data/own-data-service.ts";
-import { KEPT_TEXTS_MAX, surplusOf } from "../../trading/own-data/text-memory.ts";
+} from "../../desk-host/own-data/own-data-service.ts";
+import { KEPT_TEXTS_MAX, surplusOf } from "../../desk-host/own-data/text-memory.ts";
 import { findSeries } from "./find-series.ts";
 import type { SeriesFile } from "./series-file.ts";
 

@@ -1,5 +1,5 @@
 // A perpetual on a share pays its dividend as a second funding payment, which is stamped just after the regular one.
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { LINES_PER_FILE } from "../checks/defects.ts";
 import { forEachRow, rewritten, RowSlot, type Spool } from "../series/row-spool.ts";
 import { timeText } from "../time/bar-time.ts";

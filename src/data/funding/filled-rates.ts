@@ -1,5 +1,5 @@
 // A column that was filled forward repeats each rate until the next payment, which shows how often its contract pays.
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { HOUR_MS, intervalText, timeText } from "../time/bar-time.ts";
 import type { Reading } from "../formats/readings.ts";
 

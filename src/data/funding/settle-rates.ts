@@ -1,6 +1,6 @@
 import { parseFixedInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { DAY_MS, HOUR_MS, intervalText, timeText } from "../time/bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { withExtrasAdded } from "./extra-payments.ts";

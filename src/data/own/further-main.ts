@@ -4,7 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { readFiles } from "../formats/read-files.ts";
 import { FurtherCollector } from "./further-table.ts";
 import type { FurtherTable } from "./table-types.ts";
-import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../loading/compiler-fault.ts";
 
 avoidCompilerFault();
 

@@ -3,7 +3,7 @@ import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 
-import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { sharedCompileCache } from "../../loading/compile-cache.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { BytesMax } from "../../store/bounded-read.ts";

@@ -1,5 +1,5 @@
 import { UserError } from "../../core/errors.ts";
-import type { LogQuery } from "../../runs/compliance-log/log-filter.ts";
+import type { LogQuery } from "../../model/log-query.ts";
 import { instrumentsOf } from "../../world/markets.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { copyTo, sqlPath, sqlText, withDatabase } from "../formats/database.ts";

@@ -1,7 +1,7 @@
 import { AN_INTERVAL, DAY_MS, intervalText, isInMonths, makesBars, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import type { CalendarOptions } from "../../runs/performance/calendar.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import type { CalendarOptions } from "../../core/calendar.ts";
+import { plural } from "../../core/figure-text.ts";
 import { gridsOf } from "./bar-grids.ts";
 import { findGaps, spacingOf } from "../time/bar-spacing.ts";
 import { timeText } from "../time/bar-time.ts";

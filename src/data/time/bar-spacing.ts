@@ -1,4 +1,4 @@
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { DAY_MS, HOUR_MS, intervalText, timeText, WEEK_MS } from "./bar-time.ts";
 import type { BarFacts } from "../bar-types.ts";
 import type { DefectLog } from "../checks/defects.ts";

@@ -1,6 +1,6 @@
 import { DAY_MS, type Period } from "../../core/bar-interval.ts";
 import { clockMsOf, clockText } from "../../core/trading-days.ts";
-import type { CalendarOptions } from "../../runs/performance/calendar.ts";
+import type { CalendarOptions } from "../../core/calendar.ts";
 import type { BarFacts, SessionHours } from "../bar-types.ts";
 import { calendarOf } from "./time-zones.ts";
 

@@ -1,6 +1,6 @@
 import { MINUTE_MS } from "../../core/bar-interval.ts";
 import { describedByName } from "../../model/known-symbols.ts";
-import type { Calendar } from "../../runs/performance/calendar.ts";
+import type { Calendar } from "../../core/calendar.ts";
 import { DAY_MS, HOUR_MS, WEEK_MS } from "./bar-time.ts";
 import type { BarFacts } from "../bar-types.ts";
 import { isCoin } from "../folders/symbol-names.ts";

@@ -1,4 +1,4 @@
-import type { Calendar } from "../../runs/performance/calendar.ts";
+import type { Calendar } from "../../core/calendar.ts";
 import type { BarColumns } from "../columns/bar-columns.ts";
 import { DAY_MS, HOUR_MS } from "./bar-time.ts";
 import type { Reading } from "../formats/readings.ts";

@@ -1,7 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { readTime } from "../formats/field-text.ts";
-import { Calendar } from "../../runs/performance/calendar.ts";
+import { Calendar } from "../../core/calendar.ts";
 
 interface PeriodOptions extends Pick<BarOptions, "timeZone" | "dateOrder"> {
   readonly from?: string | undefined;

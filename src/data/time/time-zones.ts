@@ -1,6 +1,6 @@
 import { clockOf, daysSinceMonday } from "../../core/trading-days.ts";
-import { Calendar } from "../../runs/performance/calendar.ts";
-import type { CalendarOptions } from "../../runs/performance/calendar.ts";
+import { Calendar } from "../../core/calendar.ts";
+import type { CalendarOptions } from "../../core/calendar.ts";
 import { DAY_MS, HOUR_MS } from "./bar-time.ts";
 
 /** Of exchanges. Where a short file fits several, the first is taken. */

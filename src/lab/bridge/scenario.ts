@@ -4,7 +4,7 @@ import { z } from "zod";
 import { type Asset, parseAmount } from "../../chain/erc20.ts";
 import { expectation, innermost } from "../../core/expectation.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
-import { isFile } from "../../runs/code/source-files.ts";
+import { isFile } from "../../loading/code/source-files.ts";
 import { count, decimal, duration, name } from "../../world/scenario/fields.ts";
 import type { Finding, Path } from "../../world/scenario/finding.ts";
 import { refuse } from "../../world/scenario/parse.ts";

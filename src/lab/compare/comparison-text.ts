@@ -1,6 +1,6 @@
-import type { TextTable } from "../../runs/report/table.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
+import type { TextTable } from "../../results/report/table.ts";
+import { grouped } from "../../core/grouped.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
 import type { Compared } from "./differences.ts";
 
 export function comparisonTable(measures: readonly Compared[]): TextTable {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../../core/random.ts";
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
 import { findingsOf } from "./comparison-text.ts";
 import { type Compared, compareMeasures } from "./differences.ts";
 

@@ -1,6 +1,6 @@
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
-import { CONFIDENCE, estimate, estimateAt, sideOf } from "../../runs/performance/statistics/estimate.ts";
-import { signTest } from "../../runs/performance/statistics/sign-test.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
+import { CONFIDENCE, estimate, estimateAt, sideOf } from "../../results/performance/statistics/estimate.ts";
+import { signTest } from "../../results/performance/statistics/sign-test.ts";
 import type { Measures } from "./measures.ts";
 
 /** One measure in both scenarios. Means are over the seeds in which both have it, if there are any. */

@@ -1,6 +1,6 @@
-import type { InstrumentSummary, Summary } from "../../runs/summary/summary.ts";
+import type { InstrumentSummary, Summary } from "../../results/summary/summary.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
 
 /** A run's figures by name. The unit is part of the name, so amounts of different assets are never compared. */
 export type Measures = ReadonlyMap<string, Value>;

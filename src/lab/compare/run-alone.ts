@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { UNCONFIRMED_VARIABLE } from "../../runs/watchdog/connections.ts";
+import { UNCONFIRMED_VARIABLE } from "../../loading/watchdog/connections.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { shellQuoted } from "../../core/shell-quote.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
+import type { Summary } from "../../results/summary/summary.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
 
 const LAUNCHER = fileURLToPath(new URL("../../../bin/tradeswarm.js", import.meta.url));

@@ -1,6 +1,6 @@
-import { escapeHtml, pageOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
-import { sectionHtml } from "../../runs/report/report.ts";
+import { escapeHtml, pageOf } from "../../results/report/html.ts";
+import { REPORT_STYLE } from "../../results/report/report-assets.ts";
+import { sectionHtml } from "../../results/report/report.ts";
 import { fittedChart } from "../study/chart-style.ts";
 import type { IntervalRow } from "../study/interval-chart.ts";
 import { drawIntervals } from "../study/interval-chart.ts";

@@ -1,9 +1,9 @@
-import type { HistorySummary } from "../../runs/summary/history-summary.ts";
-import { summarizeHistory } from "../../runs/summary/history-summary.ts";
+import type { HistorySummary } from "../../results/summary/history-summary.ts";
+import { summarizeHistory } from "../../results/summary/history-summary.ts";
 import { reportsOf } from "../../world/scenario/check-desks.ts";
 import { historyOf } from "../../world/scenario/history-of.ts";
-import type { Difference, Estimate, Value } from "../../runs/performance/statistics/estimate.ts";
-import { estimate, pairedDifference } from "../../runs/performance/statistics/estimate.ts";
+import type { Difference, Estimate, Value } from "../../results/performance/statistics/estimate.ts";
+import { estimate, pairedDifference } from "../../results/performance/statistics/estimate.ts";
 import type { Contest } from "./contest.ts";
 import { tradersOf } from "./contest.ts";
 import type { ContestRun, Round } from "./run-contest.ts";

@@ -1,12 +1,11 @@
 import { printable } from "../../core/printable.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import { historySections } from "../../runs/report/history-section.ts";
-import type { SummarySection } from "../../runs/report/summary-section.ts";
-import { countText } from "../../runs/report/summary-section.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
-import type { Difference, Estimate } from "../../runs/performance/statistics/estimate.ts";
-import { CONFIDENCE, sideOf } from "../../runs/performance/statistics/estimate.ts";
+import { plural } from "../../core/figure-text.ts";
+import { historySections } from "../../results/report/history-section.ts";
+import type { SummarySection } from "../../results/report/summary-section.ts";
+import { countText, grouped } from "../../core/grouped.ts";
+import type { Difference, Estimate } from "../../results/performance/statistics/estimate.ts";
+import { CONFIDENCE, sideOf } from "../../results/performance/statistics/estimate.ts";
 import type { ContestResult, RankedEntrant } from "./contest-result.ts";
 import type { ContestRun } from "./run-contest.ts";
 

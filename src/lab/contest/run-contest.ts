@@ -1,5 +1,5 @@
 import { sum } from "../../core/statistics/descriptive.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
+import type { Summary } from "../../results/summary/summary.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { World } from "../../world/world.ts";
 import type { Contest, Entrant } from "./contest.ts";

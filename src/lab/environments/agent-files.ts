@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Task } from "../../agents/tasks/task.ts";
-import type { ManifestFile } from "../../runs/manifest.ts";
+import type { ManifestFile } from "../../loading/manifest.ts";
 import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import type { Learner } from "./environment.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { Action } from "../../agents/tasks/action-space.ts";
 import type { Settings } from "../../agents/tasks/tasks.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
+import type { Summary } from "../../results/summary/summary.ts";
 import { type ScenarioSections, scenarioText } from "../../testing/scenario-text.ts";
 import { EnvironmentServer } from "./environment-server.ts";
 import { type Environment, Episode, type Step } from "./environment.ts";

@@ -1,8 +1,8 @@
 import type { Action, ActionSpace } from "../../agents/tasks/action-space.ts";
 import type { Policy, Task } from "../../agents/tasks/task.ts";
 import { TRAINING_SEEDS } from "../../learning/cross-entropy.ts";
-import { CONFIDENCE, type Estimate, estimate, sideOf } from "../../runs/performance/statistics/estimate.ts";
-import { studentReach } from "../../runs/performance/statistics/student.ts";
+import { CONFIDENCE, type Estimate, estimate, sideOf } from "../../results/performance/statistics/estimate.ts";
+import { studentReach } from "../../results/performance/statistics/student.ts";
 import { type Environment, Episode } from "./environment.ts";
 
 const VERDICTS = { above: "beats", below: "loses", open: "undecided" } as const;

@@ -3,7 +3,7 @@ import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
 import type { FeatureSpec } from "../../desk/signal/features/feature-spec.ts";
 import { FeatureStore } from "../../desk/signal/features/feature-store.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { FeatureTable } from "./feature-table.ts";
 
 /**

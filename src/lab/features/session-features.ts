@@ -1,4 +1,4 @@
-import { type DeskSessions, stepsOf, type WalkOptions } from "../../backtest/parity/desk-sessions.ts";
+import { type DeskSessions, stepsOf, type WalkOptions } from "../../runs/tapes/desk-sessions.ts";
 import type { Market } from "../../agents/market.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { currentVersions } from "../../runs/manifest.ts";
+import { currentVersions } from "../../loading/manifest.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
 import { outageMsMax, silenceMsMax } from "../../store/outage.ts";
 import { ownCodeHash } from "../../backtest/sweep/code-hash.ts";

@@ -4,7 +4,7 @@ import { deserialize } from "node:v8";
 import { Queue } from "bullmq";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import { Outage, outageMsMax } from "../../store/outage.ts";
 import { Broker, HEARTBEAT_MS, KEY_PREFIX, type Member } from "./broker.ts";
 import type { RedisAddress } from "../../store/redis-address.ts";

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
-import { hashFile } from "../../runs/inputs/load-files.ts";
+import { hashFile } from "../../loading/inputs/load-files.ts";
 import { mirror } from "../../store/s3/mirror.ts";
 import { openStore } from "../../store/s3/open-store.ts";
 import { isStoreUrl } from "../../store/s3/store-paths.ts";
@@ -19,7 +19,7 @@ import { importedPackages, packageDifference } from "../../backtest/sweep/import
 import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
 import type { AgentWork, Outcome, Results, ScenarioWork, StudyWork, Task, Work } from "./work.ts";
-import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { avoidCompilerFault } from "../../loading/compiler-fault.ts";
 import { isSample } from "../../data/samples/sample-names.ts";
 import { allowSlowHandshakes } from "../../store/handshake-time.ts";
 

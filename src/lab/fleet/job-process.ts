@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, extname, join, resolve, sep } from "node:path";
-import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { sharedCompileCache } from "../../loading/compile-cache.ts";
 import { assert } from "../../core/assert.ts";
 import type { JobReply, JobRequest } from "./job-main.ts";
 import type { Outcome, Task, Work } from "./work.ts";

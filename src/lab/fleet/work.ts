@@ -1,4 +1,4 @@
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import type { BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import type { CheckedBacktest, Checks } from "../../backtest/checked-backtest.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";

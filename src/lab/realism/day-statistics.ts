@@ -1,5 +1,5 @@
 import { correlation, mean, sum, populationVariance } from "../../core/statistics/descriptive.ts";
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
 import { DayTape } from "./day-tape.ts";
 import { autocorrelations, excessKurtosis, hillIndex, powerLawExponent } from "./moments.ts";
 

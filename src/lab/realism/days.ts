@@ -1,7 +1,7 @@
 import { mean, sum } from "../../core/statistics/descriptive.ts";
 import { jackknifeValues } from "../../core/statistics/jackknife.ts";
-import type { Estimate, Value } from "../../runs/performance/statistics/estimate.ts";
-import { estimate } from "../../runs/performance/statistics/estimate.ts";
+import type { Estimate, Value } from "../../results/performance/statistics/estimate.ts";
+import { estimate } from "../../results/performance/statistics/estimate.ts";
 import type { Measure } from "../study/study.ts";
 import type { Purchase } from "./impact.ts";
 import { impactName, withoutImpact } from "./impact.ts";

@@ -1,5 +1,5 @@
 import { CHART_WIDTH, LINE_COLOURS, px, svgOf } from "../study/chart-style.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
 import { estimateText } from "./days.ts";
 import type { Band } from "./facts.ts";
 import type { Score } from "./scorecard.ts";

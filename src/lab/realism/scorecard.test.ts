@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { RandomStream } from "../../core/random.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
-import { estimate } from "../../runs/performance/statistics/estimate.ts";
+import { estimate } from "../../results/performance/statistics/estimate.ts";
 import { DayTape } from "./day-tape.ts";
 import { estimateOver } from "./days.ts";
 import { FACT_PURCHASES } from "./facts.ts";

@@ -1,5 +1,5 @@
-import type { ReportTable } from "../../runs/report/table.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
+import type { ReportTable } from "../../results/report/table.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
 import type { Days } from "./days.ts";
 import { estimateOver, estimateText } from "./days.ts";
 import type { Band, Fact } from "./facts.ts";

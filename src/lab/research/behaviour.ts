@@ -1,9 +1,9 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
-import { resultsByPeriod } from "../../runs/performance/breakdown.ts";
-import { percentText, plural, spanText } from "../../runs/performance/figure-text.ts";
-import { exposure } from "../../runs/performance/statistics/exposure.ts";
+import { resultsByPeriod } from "../../results/performance/breakdown.ts";
+import { percentText, plural, spanText } from "../../core/figure-text.ts";
+import { exposure } from "../../results/performance/statistics/exposure.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
-import type { RoundTrip, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { RoundTrip, TrackRecord } from "../../results/performance/track-record.ts";
 import { meanWeight, positionsOf } from "./bets.ts";
 
 const PLOTS_MAX = 8;

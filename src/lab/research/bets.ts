@@ -1,7 +1,7 @@
 import { firstFrom } from "../../core/first-from.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import { heldAfterEach } from "../../runs/performance/held-quantity.ts";
-import type { TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
+import { heldAfterEach } from "../../results/performance/held-quantity.ts";
+import type { TrackFill, TrackRecord } from "../../results/performance/track-record.ts";
 
 /** A position has swung if the smaller of two sizes is at most this share of the larger. */
 const SWING_RATIO = 0.8;

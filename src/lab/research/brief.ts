@@ -1,5 +1,5 @@
 import { intervalText } from "../../core/bar-interval.ts";
-import { percentText } from "../../runs/performance/figure-text.ts";
+import { percentText } from "../../core/figure-text.ts";
 import { feesOf } from "../../backtest/instruments/bar-market.ts";
 import { termsOf } from "../../backtest/instruments/market-terms.ts";
 import { indicatorLines } from "./indicator-units.ts";

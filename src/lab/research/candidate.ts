@@ -1,4 +1,4 @@
-import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
+import { numberText, percentText, plural } from "../../core/figure-text.ts";
 import type { ResearchTrial } from "./search-files.ts";
 import type { JudgedSearch } from "./search-types.ts";
 import { BETS_MIN, byEdge, deflated, DEFLATED_MIN, lackOf } from "./verdict.ts";

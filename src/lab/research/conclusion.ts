@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../core/assert.ts";
-import { performanceOf } from "../../runs/performance/performance.ts";
-import { writeResults } from "../../runs/report/results/write-results.ts";
+import { performanceOf } from "../../results/performance/performance.ts";
+import { writeResults } from "../../results/report/results/write-results.ts";
 import { type Achieved, type Luck, luckFinding, testLuck } from "../../backtest/luck/luck.ts";
 import { eligibleTrials, obstacleOf } from "./candidate.ts";
 import { type TrialRun, yearlyEdge } from "./edge.ts";

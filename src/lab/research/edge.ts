@@ -1,15 +1,15 @@
 import { correlation, deviation, mean } from "../../core/statistics/descriptive.ts";
-import { excessReturns, periodsPerYear } from "../../runs/performance/performance.ts";
-import { estimateSharpe } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
-import type { SharpeEstimate } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import { excessReturns, periodsPerYear } from "../../results/performance/performance.ts";
+import { estimateSharpe } from "../../results/performance/statistics/probabilistic-sharpe.ts";
+import type { SharpeEstimate } from "../../results/performance/statistics/probabilistic-sharpe.ts";
+import type { TrackRecord } from "../../results/performance/track-record.ts";
 import { termsOf } from "../../backtest/instruments/market-terms.ts";
 import { Rates } from "../../backtest/instruments/rates.ts";
 import { Benchmark } from "../../backtest/portfolio/benchmark.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { returnsOf } from "../../runs/performance/statistics/returns.ts";
+import { returnsOf } from "../../results/performance/statistics/returns.ts";
 
 /** Where a strategy does little but hold, what is left is rounding, and must not be divided by its own tiny spread. */
 const OWN_RISK_MIN = 0.25;

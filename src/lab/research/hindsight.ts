@@ -1,8 +1,8 @@
 import { UserError } from "../../core/errors.ts";
 import { correlation } from "../../core/statistics/descriptive.ts";
-import { numberText } from "../../runs/performance/figure-text.ts";
-import { returnsOf } from "../../runs/performance/statistics/returns.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { numberText } from "../../core/figure-text.ts";
+import { returnsOf } from "../../results/performance/statistics/returns.ts";
+import type { Finding } from "../../model/finding.ts";
 import { type TrialRun, yearlyEdge } from "./edge.ts";
 import { DATE_SHIFT, type DateShift } from "./sandbox/date-shift.ts";
 import type { Scaling } from "./scaled-prices.ts";

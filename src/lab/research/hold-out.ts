@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { correlation, quantile } from "../../core/statistics/descriptive.ts";
-import { returnsOf } from "../../runs/performance/statistics/returns.ts";
+import { returnsOf } from "../../results/performance/statistics/returns.ts";
 import { DAY_MS, timeText } from "../../data/time/bar-time.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { readWhole, writeWhole } from "./search-files.ts";

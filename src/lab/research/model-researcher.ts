@@ -8,7 +8,7 @@ import { knownCostMicroUsd, worstUsage } from "../../agents/ai/prices.ts";
 import type { ModelSettings } from "../../agents/ai/settings.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { modelService } from "../../llm/model-service.ts";
-import { moneyText, plural } from "../../runs/performance/figure-text.ts";
+import { moneyText, plural } from "../../core/figure-text.ts";
 import { briefOf, progressOf } from "./brief.ts";
 import { PROPOSAL } from "./search-files.ts";
 import type { ResearchTrial } from "./search-files.ts";

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { stateKind } from "../../runs/kinds/run-files.ts";
-import { numberText, percentText } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { escapeHtml, tableOf } from "../../runs/report/html.ts";
-import { findingsHtml, panelHtml, panelPage, tablePanel, tilesHtml } from "../../runs/report/results/panel-page.ts";
+import { stateKind } from "../../results/kinds/run-files.ts";
+import { numberText, percentText } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
+import { escapeHtml, tableOf } from "../../results/report/html.ts";
+import { findingsHtml, panelHtml, panelPage, tablePanel, tilesHtml } from "../../results/report/results/panel-page.ts";
 import { luckTables } from "../../backtest/luck/backtest-luck.ts";
 import { luckFinding } from "../../backtest/luck/luck.ts";
 import { feedbackOf } from "./brief.ts";

@@ -1,6 +1,6 @@
 import { extname } from "node:path";
 import { Tinypool } from "tinypool";
-import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { sharedCompileCache } from "../../loading/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import type { TrialAnswer, TrialJob } from "./trial-thread.ts";
 

@@ -1,6 +1,6 @@
-import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
-import { resultsOf } from "../../runs/performance/results.ts";
-import { deflatedSharpe } from "../../runs/performance/statistics/deflated-sharpe.ts";
+import { numberText, percentText, plural } from "../../core/figure-text.ts";
+import { resultsOf } from "../../results/performance/results.ts";
+import { deflatedSharpe } from "../../results/performance/statistics/deflated-sharpe.ts";
 import type { Luck } from "../../backtest/luck/luck.ts";
 import { behaviourOf } from "./behaviour.ts";
 import { countBets } from "./bets.ts";

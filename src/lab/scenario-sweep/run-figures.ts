@@ -1,8 +1,8 @@
 // One run of a scenario's sweep: its command, and what is kept of its summary. A worker does the same as the submitter.
 import { printable } from "../../core/printable.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
-import { neverAnswered } from "../../trading/decision-log.ts";
+import type { Summary } from "../../results/summary/summary.ts";
+import { neverAnswered } from "../../desk-host/decision-log.ts";
 import { type MarketNaming, type Measures, measuresOf } from "../compare/measures.ts";
 import { groupNameOf } from "../../world/scenario/groups.ts";
 

@@ -1,9 +1,9 @@
 import { sizeOf, type Value } from "../../backtest/sweep/space.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
-import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
-import { tableHtml } from "../../runs/report/table.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
+import { escapeHtml, pageOf, tableOf } from "../../results/report/html.ts";
+import { REPORT_STYLE } from "../../results/report/report-assets.ts";
+import { tableHtml } from "../../results/report/table.ts";
 import { fittedChart, LINE_COLOURS } from "../study/chart-style.ts";
 import { type Curve, drawCurves } from "../study/curve-chart.ts";
 import { drawIntervals } from "../study/interval-chart.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { summarize } from "../../runs/summary/summary.ts";
+import { summarize } from "../../results/summary/summary.ts";
 import { deskWorld } from "../../testing/desk/desk-world.ts";
 import { quote, scripted } from "../../testing/desk/scripted-agent.ts";
 import { figuresOf } from "./run-figures.ts";

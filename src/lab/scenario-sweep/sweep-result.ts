@@ -1,7 +1,7 @@
-import { currentCommit, currentVersions } from "../../runs/manifest.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
-import { CONFIDENCE, estimate, type Value } from "../../runs/performance/statistics/estimate.ts";
-import { csvRow } from "../../runs/report/results/csv-file.ts";
+import { currentCommit, currentVersions } from "../../loading/manifest.ts";
+import { plural } from "../../core/figure-text.ts";
+import { CONFIDENCE, estimate, type Value } from "../../results/performance/statistics/estimate.ts";
+import { csvRow } from "../../results/report/results/csv-file.ts";
 import { type Compared, compareMeasures } from "../compare/differences.ts";
 import { groupOfPerAgent, type RunFigures, startsAtZero } from "./run-figures.ts";
 import { settingsOf, type Variant } from "./variants.ts";

@@ -1,5 +1,5 @@
-import { plural } from "../../runs/performance/figure-text.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import { plural } from "../../core/figure-text.ts";
+import type { ReportTable } from "../../results/report/table.ts";
 import { figure, signed } from "../compare/comparison-text.ts";
 import { isTally } from "./run-figures.ts";
 import type { ScenarioSweepResult, SweptMeasure, SweptPoint } from "./sweep-result.ts";

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
-import { moneyText, plural } from "../../runs/performance/figure-text.ts";
-import { countsText } from "../../runs/report/summary-section.ts";
-import { type Estimate, sideOf } from "../../runs/performance/statistics/estimate.ts";
+import { moneyText, plural } from "../../core/figure-text.ts";
+import { countsText } from "../../results/report/summary-section.ts";
+import { type Estimate, sideOf } from "../../results/performance/statistics/estimate.ts";
 import { conditionOf } from "./conditions.ts";
 import { type ConditionResult, type Day, type StressResult, sumCounts } from "./stress-result.ts";
 

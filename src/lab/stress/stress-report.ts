@@ -1,9 +1,9 @@
 import { formatDuration } from "../../core/duration.ts";
-import { amountText, moneyText, numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
-import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
-import type { SummarySection } from "../../runs/report/summary-section.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
+import { amountText, moneyText, numberText, percentText, plural, signed } from "../../core/figure-text.ts";
+import { escapeHtml, pageOf, tableOf } from "../../results/report/html.ts";
+import { REPORT_STYLE } from "../../results/report/report-assets.ts";
+import type { SummarySection } from "../../results/report/summary-section.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
 import { fittedChart } from "../study/chart-style.ts";
 import { drawIntervals } from "../study/interval-chart.ts";
 import { stressFindings } from "./stress-findings.ts";

@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
-import type { Summary } from "../../runs/summary/summary.ts";
-import { type Estimate, estimate } from "../../runs/performance/statistics/estimate.ts";
+import type { Summary } from "../../results/summary/summary.ts";
+import { type Estimate, estimate } from "../../results/performance/statistics/estimate.ts";
 import type { Strike } from "./strike.ts";
 
 /** A strategy's days under each condition. Money is in `asset`, after fees, with open positions at the closing mark less their own impact. */

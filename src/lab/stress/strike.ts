@@ -1,5 +1,5 @@
 import { NS_PER_MILLISECOND, type Nanos } from "../../core/units.ts";
-import { heldAfterEach, type PositionChange } from "../../runs/performance/held-quantity.ts";
+import { heldAfterEach, type PositionChange } from "../../results/performance/held-quantity.ts";
 import type { Condition } from "./conditions.ts";
 
 /** Fills are stamped to the millisecond, so a strike keeps this far from them. */

@@ -1,4 +1,4 @@
-import { scrolling } from "../../runs/report/html.ts";
+import { scrolling } from "../../results/report/html.ts";
 
 /** Colours of a chart's lines, told apart by most eyes (Okabe and Ito 2008). */
 export const LINE_COLOURS = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00"];

@@ -1,6 +1,6 @@
 import { assert } from "../../core/assert.ts";
-import type { Difference, Estimate } from "../../runs/performance/statistics/estimate.ts";
-import { estimate, pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
+import type { Difference, Estimate } from "../../results/performance/statistics/estimate.ts";
+import { estimate, pairedDifference, sideOf } from "../../results/performance/statistics/estimate.ts";
 import type { StudySamples } from "./run-study.ts";
 import type { Arm, Findings, Measure, Place, Samples, Study } from "./study.ts";
 

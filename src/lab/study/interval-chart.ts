@@ -1,8 +1,8 @@
-import { escapeHtml } from "../../runs/report/html.ts";
+import { escapeHtml } from "../../results/report/html.ts";
 import type { Axis } from "./axis.ts";
 import { axisOf } from "./axis.ts";
 import { CHART_WIDTH, LINE_COLOURS, px, svgOf } from "./chart-style.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
 
 export interface IntervalRow {
   readonly label: string;

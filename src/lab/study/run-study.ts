@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
 import type { Samples, Study, StudyInput } from "./study.ts";
 
 /** Runs one seed of one arm, somewhere: here, or on another thread. */

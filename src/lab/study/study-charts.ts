@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import { CHART_WIDTH } from "./chart-style.ts";
 import { drawCurves } from "./curve-chart.ts";
-import { estimate } from "../../runs/performance/statistics/estimate.ts";
+import { estimate } from "../../results/performance/statistics/estimate.ts";
 import { drawIntervals } from "./interval-chart.ts";
 import type { StudySamples } from "./run-study.ts";
 import type { Arm, Study, StudyChart } from "./study.ts";

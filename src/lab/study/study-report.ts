@@ -1,6 +1,6 @@
-import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
-import { type ReportTable, tableHtml } from "../../runs/report/table.ts";
+import { escapeHtml, pageOf, tableOf } from "../../results/report/html.ts";
+import { REPORT_STYLE } from "../../results/report/report-assets.ts";
+import { type ReportTable, tableHtml } from "../../results/report/table.ts";
 import { fittedChart } from "./chart-style.ts";
 import { drawChart } from "./study-charts.ts";
 import type { StudyResult } from "./study-result.ts";

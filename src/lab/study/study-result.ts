@@ -1,6 +1,6 @@
-import { currentCommit, currentVersions } from "../../runs/manifest.ts";
-import type { Difference, Estimate, Value } from "../../runs/performance/statistics/estimate.ts";
-import { estimate, pairedDifference } from "../../runs/performance/statistics/estimate.ts";
+import { currentCommit, currentVersions } from "../../loading/manifest.ts";
+import type { Difference, Estimate, Value } from "../../results/performance/statistics/estimate.ts";
+import { estimate, pairedDifference } from "../../results/performance/statistics/estimate.ts";
 import { StudyFindings } from "./findings.ts";
 import type { StudySamples } from "./run-study.ts";
 import type { Study } from "./study.ts";

@@ -1,6 +1,6 @@
-import type { ReportTable } from "../../runs/report/table.ts";
-import { CONFIDENCE, estimate, pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
-import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
+import type { ReportTable } from "../../results/report/table.ts";
+import { CONFIDENCE, estimate, pairedDifference, sideOf } from "../../results/performance/statistics/estimate.ts";
+import type { Estimate } from "../../results/performance/statistics/estimate.ts";
 import { fixed } from "./findings.ts";
 import type { StudySamples } from "./run-study.ts";
 import type { Measure, Study } from "./study.ts";

@@ -1,7 +1,7 @@
 import { Console } from "node:console";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
-import type { Value } from "../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../results/performance/statistics/estimate.ts";
 import { findStudy } from "../studies/registry.ts";
 import type { ArmTask } from "./run-study.ts";
 import { runHere } from "./run-study.ts";

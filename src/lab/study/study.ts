@@ -1,5 +1,5 @@
-import type { ReportTable } from "../../runs/report/table.ts";
-import type { Difference, Estimate, Value } from "../../runs/performance/statistics/estimate.ts";
+import type { ReportTable } from "../../results/report/table.ts";
+import type { Difference, Estimate, Value } from "../../results/performance/statistics/estimate.ts";
 
 /** One way to treat the market. Its first arm is what the others are compared with. */
 export interface Arm<Treatment = unknown> {

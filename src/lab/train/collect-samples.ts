@@ -13,7 +13,7 @@ import { runBacktest } from "../../backtest/run-backtest.ts";
 import type { GivenSettings } from "../../backtest/settings.ts";
 import { numericExtraNames } from "../../data/own/market-columns.ts";
 import { OWN_DATA } from "../../backtest/inputs/extra-data.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 
 /** About 1.2 GB. A row costs as much as 30 values besides its own. */
 const VALUES_MAX = 150_000_000;

@@ -2,7 +2,7 @@ import { mean } from "../../core/statistics/descriptive.ts";
 import type { Predictor } from "../../learning/predictor.ts";
 import { labelOf, type Sample } from "../../learning/samples.ts";
 import { aucTerms, correlationTerms, logLoss, squaredError } from "../../learning/scores.ts";
-import { studentReach } from "../../runs/performance/statistics/student.ts";
+import { studentReach } from "../../results/performance/statistics/student.ts";
 
 const BLOCKS_MAX = 20;
 const BLOCK_HORIZONS = 5;

@@ -1,7 +1,7 @@
-import { numberText } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
-import { tableOf } from "../../runs/report/html.ts";
-import { findingsHtml, panelHtml, panelPage } from "../../runs/report/results/panel-page.ts";
+import { numberText } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
+import { tableOf } from "../../results/report/html.ts";
+import { findingsHtml, panelHtml, panelPage } from "../../results/report/results/panel-page.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import type { TrainingReport } from "./train-model.ts";
 import { reasonsOf, taskText, trainingTables } from "./training-text.ts";

@@ -1,6 +1,6 @@
 import { intervalText } from "../../core/bar-interval.ts";
-import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { numberText, percentText, plural } from "../../core/figure-text.ts";
+import type { Finding } from "../../model/finding.ts";
 import { timeText } from "../../data/time/bar-time.ts";
 import type { Estimate } from "./judge-forecasts.ts";
 import type { TrainingReport } from "./train-model.ts";

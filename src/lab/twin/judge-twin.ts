@@ -1,5 +1,5 @@
 import { NS_PER_SECOND } from "../../core/units.ts";
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../../core/figure-text.ts";
 import type { DrivingRecording } from "../../world/driven-books.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { loadSubject, worldOf } from "../realism/simulated-day.ts";

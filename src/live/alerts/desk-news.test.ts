@@ -9,7 +9,7 @@ import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import { OUTSIDE_HANDS } from "../../desk/monitor/kill-sources.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { Side } from "../../model/side.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import { UnattendedDesk } from "../../testing/desk/unattended-desk.ts";
 import { DeskFolder } from "../desk/desk-folder.ts";
 import type { AlertSender } from "./alert-sender.ts";

@@ -2,18 +2,18 @@ import { assert } from "../../core/assert.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
-import { valueFill, valueFunding, watchFills } from "../../runs/events/desk-fills.ts";
-import type { SessionFill } from "../../runs/performance/sources/session-fills.ts";
-import { asQuoted, attributeFills } from "../../runs/performance/sources/session-fills.ts";
-import { assetKeyOf } from "../../runs/performance/hedged-trades.ts";
+import { valueFill, valueFunding, watchFills } from "../../results/events/desk-fills.ts";
+import type { SessionFill } from "../../results/performance/sources/session-fills.ts";
+import { asQuoted, attributeFills } from "../../results/performance/sources/session-fills.ts";
+import { assetKeyOf } from "../../results/performance/hedged-trades.ts";
 import { resumeTrade } from "../../desk/model/trade-record.ts";
-import { type Position, RoundTrips } from "../../runs/performance/round-trips.ts";
-import type { RoundTrip } from "../../runs/performance/track-record.ts";
-import type { Desk } from "../../trading/desk.ts";
+import { type Position, RoundTrips } from "../../results/performance/round-trips.ts";
+import type { RoundTrip } from "../../results/performance/track-record.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { NewsMemory } from "./news-memory.ts";
 import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
 import type { FundingShare } from "../../desk/model/funding.ts";
-import type { FundingPaid } from "../../runs/performance/trade-funding.ts";
+import type { FundingPaid } from "../../results/performance/trade-funding.ts";
 
 /** Far more than a crash can take from the journal. */
 const FILLS_REMEMBERED = 1_000;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { PEER_MESSAGE_BYTES_MAX } from "../../agents/swarm/peers/peer-codec.ts";
+import { PEER_MESSAGE_BYTES_MAX } from "../../agents/peers/peer-codec.ts";
 import { parseExactJson } from "../../core/exact-json.ts";
 import type { Nanos } from "../../core/units.ts";
 import { SIDE_NAMES } from "../../model/side.ts";

@@ -1,11 +1,11 @@
 import { expect, onTestFinished, vi } from "vitest";
 
-import { PeerCounts } from "../../agents/swarm/peers/peer-counts.ts";
+import { PeerCounts } from "../../agents/peers/peer-counts.ts";
 import { SharedSignalPool } from "../../desk/signal/pool/shared-signal-pool.ts";
 import type { SignalPoolStage } from "../../desk/signal/pool/signal-pool.contract.ts";
 import { describeSignalPool } from "../../desk/signal/pool/signal-pool.contract.ts";
 import { scenarioOf } from "../../testing/scenario-text.ts";
-import type { BusInput } from "../../trading/bus-input.ts";
+import type { BusInput } from "../../desk-host/bus-input.ts";
 import { describePeerCarrier, peerMessage, receivedBy } from "../peers/peer-carrier.contract.ts";
 import type { OpenBusLink } from "./bus-link.ts";
 import type { BusMemberOptions } from "./bus-member.ts";

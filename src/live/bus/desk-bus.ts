@@ -6,7 +6,7 @@ import type { WallDriver } from "../../kernel/wall-driver.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { RecordKind } from "../../model/record.ts";
 import { structuredRecords } from "../../model/structured.ts";
-import type { BusInput } from "../../trading/bus-input.ts";
+import type { BusInput } from "../../desk-host/bus-input.ts";
 import type { StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { BusLimits } from "../../world/scenario/desk-bus-schema.ts";
 import { busLimits } from "../../world/scenario/desk-bus-schema.ts";

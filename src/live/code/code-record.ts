@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import { errorText, UserError } from "../../core/errors.ts";
-import { regularFile } from "../../runs/kinds/run-files.ts";
+import { regularFile } from "../../results/kinds/run-files.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { type DeskFolder, replaceFile } from "../desk/desk-folder.ts";
 import { withDesk } from "../../desk/model/block-kinds.ts";

@@ -1,10 +1,10 @@
 import { rmSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { errorText, UserError } from "../../core/errors.ts";
-import { keepCode, KeptCode, pinCode } from "../../runs/code/kept-code.ts";
-import { isFile, SCRIPT_NAME } from "../../runs/code/source-files.ts";
-import { readScenarioText, type ScenarioReader } from "../../runs/inputs/read-scenario.ts";
-import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { keepCode, KeptCode, pinCode } from "../../loading/code/kept-code.ts";
+import { isFile, SCRIPT_NAME } from "../../loading/code/source-files.ts";
+import { readScenarioText, type ScenarioReader } from "../../loading/inputs/read-scenario.ts";
+import { isPythonFile } from "../../loading/python/python-modules.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import {
   CODE_FILES,

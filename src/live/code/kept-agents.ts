@@ -2,8 +2,8 @@
 import { hash } from "node:crypto";
 import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { holdsKeys, isFile, isOwnCode, SCRIPT_NAME, type SourceFile } from "../../runs/code/source-files.ts";
-import { modulesOf } from "../../runs/inputs/agent-modules.ts";
+import { holdsKeys, isFile, isOwnCode, SCRIPT_NAME, type SourceFile } from "../../loading/code/source-files.ts";
+import { modulesOf } from "../../loading/inputs/agent-modules.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { KeptAgent } from "./code-record.ts";
 

@@ -2,10 +2,10 @@ import type { Nanos } from "../../core/units.ts";
 import type { WallDriver } from "../../kernel/wall-driver.ts";
 import type { StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { PeerCarrier } from "../peers/peer-carrier.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { CarryOver } from "../../world/desk/earlier-desk.ts";
-import type { OpenVenue } from "../../trading/venue-adapter.ts";
+import type { OpenVenue } from "../../desk-host/venue-adapter.ts";
 import type { Services } from "../../kernel/outside.ts";
 
 /** Where a desk's process trades: a served market, or accounts at real venues. Methods are listed in call order. */

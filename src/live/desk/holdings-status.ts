@@ -8,8 +8,8 @@ import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { splitText } from "../../desk/model/share-split.ts";
 import { isOfShares } from "../../desk/order-path/share-changes.ts";
-import type { Desk } from "../../trading/desk.ts";
-import { type OrderAtDesk, ordersAtDesk } from "../../trading/orders-at-desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
+import { type OrderAtDesk, ordersAtDesk } from "../../desk-host/orders-at-desk.ts";
 
 /** An agent's position and its exits, in decimal text. */
 export interface HoldingStatus {

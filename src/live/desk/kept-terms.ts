@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { type LimitTexts, LOSS_NAMES, withSharesNamed } from "../../desk/model/limits.ts";
-import { stricter } from "../../runs/inputs/swarm-limits.ts";
+import { stricter } from "../../loading/inputs/swarm-limits.ts";
 import { type DeskFolder, readText, replaceFile } from "./desk-folder.ts";
 
 export const TERMS_FILE = "terms.json";

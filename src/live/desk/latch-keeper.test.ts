@@ -7,7 +7,7 @@ import { afterAll, beforeEach, expect, test } from "vitest";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../desk/monitor/volatility-halts.ts";
-import { readScenario } from "../../runs/inputs/read-scenario.ts";
+import { readScenario } from "../../loading/inputs/read-scenario.ts";
 import { deskScenarioText } from "../../testing/desk/desk-scenario-text.ts";
 import { TwoProcesses } from "../../testing/desk/two-processes.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";

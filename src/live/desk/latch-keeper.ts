@@ -4,7 +4,7 @@ import { SHUTDOWN, handOf, nextToRelease } from "../../desk/monitor/kill-sources
 import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../desk/monitor/volatility-halts.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { isAt, isSame } from "./kill-latch.ts";
 import type { KillLatch, LatchedKill, LatchedScope, NamedKill } from "./kill-latch.ts";
 

@@ -5,7 +5,7 @@ import type { OrderPlan } from "../../desk/model/order-record.ts";
 import { mayRest } from "../../desk/model/right-of-way.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
-import { exitReasonOf } from "../../trading/agents/fill-details.ts";
+import { exitReasonOf } from "../../desk-host/agents/fill-details.ts";
 import type { HoldingStatus } from "./holdings-status.ts";
 
 /** An agent's limit orders on one side of a market, in decimal text. `qty` is what they have yet to fill. */

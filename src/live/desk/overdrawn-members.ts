@@ -3,7 +3,7 @@ import { powerOfTen } from "../../core/decimal.ts";
 import type { Scope } from "../../desk/model/scope.ts";
 import { lotValue, valueOf } from "../../desk/risk/market-value.ts";
 import { marginOfLot } from "../../desk/model/instrument-terms.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { agentNamesOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 

@@ -7,7 +7,7 @@ import { fixSettings } from "../../connectors/fix/fix-settings.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import { type InstrumentFilters, ORDER_WAYS } from "../../connectors/connector.ts";
-import { movedCopy } from "../../runs/code/kept-code.ts";
+import { movedCopy } from "../../loading/code/kept-code.ts";
 import { cashAt } from "../../world/scenario/division.ts";
 import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 

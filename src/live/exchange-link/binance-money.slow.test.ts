@@ -5,7 +5,7 @@ import { BinanceConnector } from "../../connectors/binance/client/binance-connec
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
 import { openBinance } from "../../connectors/binance/client/open-binance.ts";
 import { UsdmConnector } from "../../connectors/binance/client/usdm-connector.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import type { Body } from "../../testing/test-exchange.ts";
 import { ConnectorError } from "../../connectors/connector.ts";
 import { OrderEntry } from "../../connectors/fix/order-entry.ts";

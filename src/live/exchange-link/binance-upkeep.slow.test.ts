@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
 import { ONLY_USDT } from "../../testing/test-exchange.ts";
 import { openBinance } from "../../connectors/binance/client/open-binance.ts";

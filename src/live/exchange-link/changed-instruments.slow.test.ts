@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import { ConnectedDesk, eventually, PRODUCTS } from "../../testing/desk/connected-desk.ts";
 import { keepTestsApart } from "../../testing/side-by-side.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { NewOrder } from "../../agents/port.ts";
 import { decimalGrid, parseOnGrid } from "../../core/decimal.ts";
 import { wholeBook } from "../../desk/ingest/whole-book.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import type { ConnectorSubject } from "../../testing/desk/connected-desk.ts";
 import { ConnectedDesk, PRODUCTS, eventually } from "../../testing/desk/connected-desk.ts";
 import { keepTestsApart } from "../../testing/side-by-side.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
 import { connectorContract } from "./connector.contract.ts";
 

@@ -3,7 +3,7 @@ import { unitsText } from "../../core/units-text.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { mayRest } from "../../desk/model/right-of-way.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
-import { exitReasonOf } from "../../trading/agents/fill-details.ts";
+import { exitReasonOf } from "../../desk-host/agents/fill-details.ts";
 import { originUnixMsOf } from "../exchange-link/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { HoldingStatus } from "../desk/holdings-status.ts";
@@ -14,7 +14,7 @@ import { exchangeModeOf, findContact } from "../desk/venue-contact.ts";
 import type { NotedPosition } from "./flatten-note.ts";
 import { flattenedSince } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
-import { moneyText } from "../../runs/performance/figure-text.ts";
+import { moneyText } from "../../core/figure-text.ts";
 
 const CANCELED = "kill --all-orders has canceled it, and a running desk places it again after a resume";
 

@@ -12,8 +12,8 @@ import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { unknownReference } from "../../desk/model/reference.ts";
 import type { WallDriver } from "../../kernel/wall-driver.ts";
 import type { Instrument } from "../../model/instrument.ts";
-import { feedText } from "../../runs/report/feed-rows.ts";
-import { summarizeFeed } from "../../runs/summary/feeds-summary.ts";
+import { feedText } from "../../results/report/feed-rows.ts";
+import { summarizeFeed } from "../../results/summary/feeds-summary.ts";
 import type {
   FeedLine,
   FeedLineOptions,

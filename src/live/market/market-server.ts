@@ -7,7 +7,7 @@ import { systemClock } from "../../kernel/system-clock.ts";
 import { WallDriver } from "../../kernel/wall-driver.ts";
 import { CommandWord, EVERY_INSTRUMENT, writeOwnerCommand } from "../../model/command.ts";
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
-import { Handover } from "../../runs/watchdog/handover.ts";
+import { Handover } from "../../loading/watchdog/handover.ts";
 import type { DeskSession } from "../../world/desk/desk-accounts.ts";
 import type { World } from "../../world/world.ts";
 import type { Answer, Hello } from "../session/handshake.ts";
@@ -26,8 +26,8 @@ import { RecordChannel } from "../session/record-channel.ts";
 import { isRequest } from "./request-kinds.ts";
 import { RateWindow } from "../../core/rate-window.ts";
 import { SessionCarrier } from "../peers/session-carrier.ts";
-import { checkedPeerRecords } from "../../agents/swarm/peers/peer-codec.ts";
-import type { PeerCounts } from "../../agents/swarm/peers/peer-counts.ts";
+import { checkedPeerRecords } from "../../agents/peers/peer-codec.ts";
+import type { PeerCounts } from "../../agents/peers/peer-counts.ts";
 
 /** Limit of concurrent connections, including those not yet authenticated. */
 const CONNECTIONS_MAX = 256;

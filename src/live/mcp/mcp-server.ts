@@ -3,7 +3,7 @@ import { McpServer } from "@modelcontextprotocol/server";
 
 import type { ClientOffer } from "../../agents/ai/client-loop.ts";
 import type { ToolDescription } from "../../agents/ai/model-protocol.ts";
-import { currentVersions } from "../../runs/manifest.ts";
+import { currentVersions } from "../../loading/manifest.ts";
 import type { CallQueue } from "./call-queue.ts";
 import { CUT_OFF } from "./call-queue.ts";
 import type { OpenCalls } from "./open-calls.ts";

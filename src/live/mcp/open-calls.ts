@@ -1,5 +1,5 @@
 import type { JSONRPCRequest, RequestId, Transport } from "@modelcontextprotocol/server";
-import { Handover } from "../../runs/watchdog/handover.ts";
+import { Handover } from "../../loading/watchdog/handover.ts";
 
 /** The tool calls that have no result yet. A process that is restarted answers those of its predecessor. */
 export class OpenCalls {

@@ -1,4 +1,4 @@
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { Metrics } from "./create-metrics.ts";
 import { ownMoneyOf } from "../../desk/monitor/own-money.ts";
 import { lossLimit } from "../../desk/risk/loss-limit.ts";

@@ -1,7 +1,7 @@
 import { collectDefaultMetrics, Registry } from "prom-client";
 import type { Nanos } from "../../core/units.ts";
 import { ALERT_CHANNELS } from "../../desk/monitor/escalation.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { ALERT_OUTCOMES } from "../alerts/post-webhook.ts";
 import type { Metrics } from "./create-metrics.ts";
 import { createMetrics } from "./create-metrics.ts";

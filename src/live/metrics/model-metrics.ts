@@ -1,7 +1,7 @@
 import { FAILURES } from "../../agents/ai/model-protocol.ts";
 import type { Rung } from "../../agents/decision-event.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { Metrics } from "./create-metrics.ts";
 
 const RUNGS: readonly Rung[] = ["normal", "abstain", "noEntries", "close"];

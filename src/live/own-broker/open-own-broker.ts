@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import type { Exchange } from "../../connectors/connector.ts";
-import { isFile } from "../../runs/code/source-files.ts";
+import { isFile } from "../../loading/code/source-files.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { brokerCandles } from "./broker-candles.ts";
 import { BrokerConnector } from "./broker-connector.ts";

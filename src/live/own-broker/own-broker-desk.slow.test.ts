@@ -4,11 +4,11 @@ import { expect, test } from "vitest";
 import type { AgentFactory, NewOrder } from "../../agents/port.ts";
 import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
 import { eventually, LiveDesk } from "../../testing/desk/connected-desk.ts";
 import { PlayedBroker } from "../../testing/desk/played-broker.ts";
 import { keepTestsApart, onTestFinished } from "../../testing/side-by-side.ts";
-import { blocksOf } from "../../trading/desk-blocks.ts";
+import { blocksOf } from "../../desk-host/desk-blocks.ts";
 import { CheckFlight } from "../check-flight/check-flight.ts";
 import { accessExchange } from "../exchange-link/exchange-access.ts";
 

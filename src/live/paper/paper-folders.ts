@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { PAPER_RUN_FILE, stateKind } from "../../runs/kinds/run-files.ts";
+import { PAPER_RUN_FILE, stateKind } from "../../results/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { putAside } from "../../store/put-aside.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";

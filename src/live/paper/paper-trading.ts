@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { join, relative } from "node:path";
 import { ExitCode } from "../../core/errors.ts";
-import { linkDeskReports } from "../../runs/report/desk-links.ts";
+import { linkDeskReports } from "../../results/report/desk-links.ts";
 import type { Silence } from "../control/control-socket.ts";
 import { requestDesk } from "../control/control-socket.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 
-import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
+import type { PeerMessage } from "../../agents/peers/peer-port.ts";
 import type { PeerCarrier } from "./peer-carrier.ts";
 
 /** Two desks with two agents each, in the groups `of-alpha` and `of-beta`, which form the group `all`. */

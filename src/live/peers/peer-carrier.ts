@@ -1,4 +1,4 @@
-import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
+import type { PeerMessage } from "../../agents/peers/peer-port.ts";
 
 /**
  * Carries peer messages between one desk's process and all others. A message reaches each other process with an

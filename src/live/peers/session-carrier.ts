@@ -1,5 +1,5 @@
-import { decodePeerMessage } from "../../agents/swarm/peers/peer-codec.ts";
-import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
+import { decodePeerMessage } from "../../agents/peers/peer-codec.ts";
+import type { PeerMessage } from "../../agents/peers/peer-port.ts";
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import { structuredRecords } from "../../model/structured.ts";
 import type { RecordChannel } from "../session/record-channel.ts";

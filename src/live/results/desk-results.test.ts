@@ -4,10 +4,10 @@ import { join } from "node:path";
 
 import { afterAll, expect, test } from "vitest";
 
-import { readScenario } from "../../runs/inputs/read-scenario.ts";
-import { netProfit } from "../../runs/performance/performance.ts";
-import { sessionRecord } from "../../runs/performance/sources/session-record.ts";
-import type { EquityRow, FillRow } from "../../runs/summary/session-results.ts";
+import { readScenario } from "../../loading/inputs/read-scenario.ts";
+import { netProfit } from "../../results/performance/performance.ts";
+import { sessionRecord } from "../../results/performance/sources/session-record.ts";
+import type { EquityRow, FillRow } from "../../results/summary/session-results.ts";
 import { TwoProcesses } from "../../testing/desk/two-processes.ts";
 import { DeskResults } from "./desk-results.ts";
 

@@ -12,13 +12,13 @@ import {
   type ValuedFill,
   valueFunding,
   watchFills,
-} from "../../runs/events/desk-fills.ts";
-import { marketDaysOf } from "../../runs/performance/sources/local-calendars.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
-import type { EquityRow, FillRow, FundingRow, SessionSummary } from "../../runs/summary/session-results.ts";
-import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
+} from "../../results/events/desk-fills.ts";
+import { marketDaysOf } from "../../results/performance/sources/local-calendars.ts";
+import { summarizeDesk } from "../../results/summary/desk-summary.ts";
+import type { EquityRow, FillRow, FundingRow, SessionSummary } from "../../results/summary/session-results.ts";
+import { continueSummary, RESULT_FILES } from "../../results/summary/session-results.ts";
 import { writeAtomically } from "../../store/write-atomically.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { lostFills } from "./lost-fills.ts";
 import { RowFile } from "./row-file.ts";
@@ -28,9 +28,9 @@ import { NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
 import { ChartRecorder } from "../../runs/dashboard/trades/chart-recorder.ts";
 import type { ChartRow } from "../../runs/dashboard/trades/trade-views.ts";
-import { isMaker, type MakerReading } from "../../runs/performance/maker/maker-result.ts";
-import { DeskMeter } from "../../runs/performance/sources/desk-meter.ts";
-import { savedMaker, saveMaker } from "../../runs/performance/sources/saved-maker.ts";
+import { isMaker, type MakerReading } from "../../results/performance/maker/maker-result.ts";
+import { DeskMeter } from "../../results/performance/sources/desk-meter.ts";
+import { savedMaker, saveMaker } from "../../results/performance/sources/saved-maker.ts";
 import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
 import type { FundingShare } from "../../desk/model/funding.ts";
 import { withoutKnownSecrets } from "../../store/keys/find-secrets.ts";

@@ -1,8 +1,8 @@
 import type { EarlierFill } from "../../desk/journal/earlier-fills.ts";
 import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
-import { fillTextOf, type FillText } from "../../runs/events/desk-fills.ts";
-import type { FillRow } from "../../runs/summary/session-results.ts";
-import type { Desk } from "../../trading/desk.ts";
+import { fillTextOf, type FillText } from "../../results/events/desk-fills.ts";
+import type { FillRow } from "../../results/summary/session-results.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 
 /**
  * The journal's fills that come after the last one that each file has, in their order and with the times of their rows.

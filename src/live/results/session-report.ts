@@ -2,18 +2,18 @@ import { statSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND, NS_PER_DAY } from "../../core/units.ts";
-import type { ResultFigures } from "../../runs/performance/results.ts";
-import { sessionRecord } from "../../runs/performance/sources/session-record.ts";
-import { summaryOf } from "../../runs/performance/result-summary.ts";
-import { resultsText } from "../../runs/report/results/results-text.ts";
-import { writeResults } from "../../runs/report/results/write-results.ts";
-import type { SessionSummary } from "../../runs/summary/session-results.ts";
-import { RESULT_FILES } from "../../runs/summary/session-results.ts";
+import type { ResultFigures } from "../../results/performance/results.ts";
+import { sessionRecord } from "../../results/performance/sources/session-record.ts";
+import { summaryOf } from "../../results/performance/result-summary.ts";
+import { resultsText } from "../../results/report/results/results-text.ts";
+import { writeResults } from "../../results/report/results/write-results.ts";
+import type { SessionSummary } from "../../results/summary/session-results.ts";
+import { RESULT_FILES } from "../../results/summary/session-results.ts";
 import { originUnixMsOf } from "../exchange-link/exchange-journal.ts";
 import { readText } from "../desk/desk-folder.ts";
 import { putAside } from "../../store/put-aside.ts";
 import { thinEquity } from "./thin-equity.ts";
-import { resultFigures } from "../../runs/performance/results.ts";
+import { resultFigures } from "../../results/performance/results.ts";
 
 /** Some 80,000 fills. A service manager gives a desk only so long to end. */
 const LAST_REPORT_BYTES_MAX = 32 * 1024 * 1024;

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { Side } from "../../model/side.ts";
-import type { FillRow } from "../../runs/summary/session-results.ts";
+import type { FillRow } from "../../results/summary/session-results.ts";
 import type { UnattendedOptions } from "../../testing/desk/unattended-desk.ts";
 import { UnattendedDesk } from "../../testing/desk/unattended-desk.ts";
 import { capitalOf, DeskResults } from "./desk-results.ts";

@@ -9,7 +9,7 @@ import type { Intent } from "../../desk/model/intent.ts";
 import type { OrderPlan, OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 
 interface Life {
   readonly order: OrderRecord;

@@ -8,7 +8,7 @@ import { blockBytes, type Encoding } from "../../store/columnar/column-codec.ts"
 import { decodeColumn } from "../../store/columnar/column-decoder.ts";
 import { ViewedBuffer } from "../../store/columnar/viewed-buffer.ts";
 import { openWhileUsed } from "../../store/scratch-file.ts";
-import { regularFile } from "../kinds/run-files.ts";
+import { regularFile } from "../../results/kinds/run-files.ts";
 import {
   type BlockEntry,
   type ChartIndex,

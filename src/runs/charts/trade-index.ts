@@ -1,5 +1,5 @@
-import type { RoundTrip } from "../performance/track-record.ts";
-import { legsOf } from "../performance/whole-trades.ts";
+import type { RoundTrip } from "../../results/performance/track-record.ts";
+import { legsOf } from "../../results/performance/whole-trades.ts";
 
 /** The words of a trade, which many trades share. */
 export interface TradeLabel extends Pick<RoundTrip, "agent" | "member" | "tag" | "exitReason"> {

@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import type { RoundTrip } from "../performance/track-record.ts";
+import type { WrittenTrades } from "../../results/report/results/write-results.ts";
 import { addBlock, type BlockSpool, piecesOf } from "./block-spool.ts";
 import { type ChartIndex, CHARTS_FILE } from "./chart-file.ts";
 import { TableWriter } from "./table-writer.ts";
@@ -11,14 +11,6 @@ import { indexOfTrades } from "./trade-index.ts";
 export interface RecordedCharts {
   readonly index: Omit<ChartIndex, "trades" | "labels" | "tradesBytes">;
   readonly spool: BlockSpool;
-}
-
-/** The lines of a `trades.json`. */
-export interface WrittenTrades {
-  readonly trades: readonly RoundTrip[];
-  /** Where each begins, and then where one more would. Two bytes lie between the end of one and the next. */
-  readonly offsets: Float64Array;
-  readonly bytes: number;
 }
 
 export function writeCharts(folder: string, { index, spool }: RecordedCharts, written: WrittenTrades): void {

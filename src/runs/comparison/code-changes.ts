@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { statSync } from "node:fs";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { holdsKeys, isFile } from "../code/source-files.ts";
+import { holdsKeys, isFile } from "../../loading/code/source-files.ts";
 import { type LineChange, lineChanges } from "./line-changes.ts";
 import type { CodeFile } from "./run-setup.ts";
 

@@ -4,13 +4,13 @@ import { dirname, join, relative } from "node:path";
 import { z } from "zod";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { errorText, UserError } from "../../core/errors.ts";
-import type { RunDescription } from "../kinds/descriptions.ts";
-import { equityOf } from "../kinds/stored-equity.ts";
-import { kindOf, runMeantBy, type RunKind } from "../kinds/run-kinds.ts";
+import type { RunDescription } from "../../results/kinds/descriptions.ts";
+import { equityOf } from "../../results/kinds/stored-equity.ts";
+import { kindOf, runMeantBy, type RunKind } from "../../results/kinds/run-kinds.ts";
 import { type CodeChange, codeChanges } from "./code-changes.ts";
 import { firstDifference, firstDifferenceByMember, type TradeDifference, tradesIn } from "./first-difference.ts";
 import { momentText, type RunSetup, setupOf } from "./run-setup.ts";
-import { hasFile, readRunJson } from "../kinds/run-files.ts";
+import { hasFile, readRunJson } from "../../results/kinds/run-files.ts";
 
 export const FIGURE_NAMES = [
   "totalReturn",

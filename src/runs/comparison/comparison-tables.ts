@@ -1,5 +1,5 @@
 // A comparison of two runs in words, for the terminal and the dashboard alike.
-import { amountText, moneyText, numberText, percentText, signed } from "../performance/figure-text.ts";
+import { amountText, moneyText, numberText, percentText, signed } from "../../core/figure-text.ts";
 import type { CodeChange } from "./code-changes.ts";
 import {
   type ComparedRun,

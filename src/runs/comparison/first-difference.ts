@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { readRunJson } from "../kinds/run-files.ts";
+import { readRunJson } from "../../results/kinds/run-files.ts";
 
 const TRADE = z.object({
   instrument: z.string(),

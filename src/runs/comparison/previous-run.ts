@@ -2,8 +2,8 @@
 import { globSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { describeBacktest } from "../kinds/descriptions.ts";
-import { BACKTEST_FILE } from "../kinds/run-files.ts";
+import { describeBacktest } from "../../results/kinds/descriptions.ts";
+import { BACKTEST_FILE } from "../../results/kinds/run-files.ts";
 import { withoutEqual } from "./code-changes.ts";
 import { optionChanges } from "./compare-runs.ts";
 import { type RunSetup, setupOf } from "./run-setup.ts";

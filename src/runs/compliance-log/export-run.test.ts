@@ -12,7 +12,7 @@ import { RunsFolder } from "../../testing/recorded-run.ts";
 import { FEW, VENUE, scenarioOf } from "../../testing/scenario-text.ts";
 import { Divergence } from "../journal-verifier.ts";
 import type { Recorded } from "../record-run.ts";
-import { COLUMNS } from "../events/columns.ts";
+import { COLUMNS } from "../../results/events/columns.ts";
 
 /** Two venues that list two instruments on grids of their own, and agents at both. */
 const SECOND =

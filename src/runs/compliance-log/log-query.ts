@@ -5,9 +5,9 @@ import { RecordKind } from "../../model/record.ts";
 import { agentNameOf, groupsOf } from "../../world/scenario/groups.ts";
 import { hint, isAgentOf } from "../../world/scenario/name-checks.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { DECISION_KINDS } from "../events/desk-decisions.ts";
-import type { RunEventKind } from "../events/run-event.ts";
-import type { LogQuery, LogSource } from "./log-filter.ts";
+import { DECISION_KINDS } from "../../results/events/desk-decisions.ts";
+import type { RunEventKind } from "../../results/events/run-event.ts";
+import type { LogQuery, LogSource } from "../../model/log-query.ts";
 import { drivenSectionsOf } from "../../world/scenario/driven-sections.ts";
 
 /** What a person asks for, as text. */

@@ -1,5 +1,5 @@
 import type { Listed } from "../../model/listing.ts";
-import { COLUMNS } from "../events/columns.ts";
+import { COLUMNS } from "../../results/events/columns.ts";
 
 /**
  * One row of the log. It is used again for each: what a writer wants to keep, it copies.

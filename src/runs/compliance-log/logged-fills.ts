@@ -1,7 +1,7 @@
 import { agentNamesOf, groupsOf } from "../../world/scenario/groups.ts";
 import type { World } from "../../world/world.ts";
-import { eventsOf } from "../events/event-stream.ts";
-import type { RunEvent } from "../events/run-event.ts";
+import { eventsOf } from "../../results/events/event-stream.ts";
+import type { RunEvent } from "../../results/events/run-event.ts";
 
 /** What a row of fills.csv and a replay's event have in common. Their times and prices may differ. */
 interface Fill {

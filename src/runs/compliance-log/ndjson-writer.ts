@@ -1,8 +1,8 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { unitsText } from "../../core/units-text.ts";
 import type { Listed } from "../../model/listing.ts";
-import type { ColumnType } from "../events/columns.ts";
-import { COLUMNS } from "../events/columns.ts";
+import type { ColumnType } from "../../results/events/columns.ts";
+import { COLUMNS } from "../../results/events/columns.ts";
 import type { LogRow, LogWriter } from "./log-row.ts";
 
 /** Where the bytes of an export go. */

@@ -10,7 +10,7 @@ import type { LogObject } from "../../testing/exported-log.ts";
 import { MemoryByteSink, exportTo, exportedRows } from "../../testing/exported-log.ts";
 import { RunsFolder } from "../../testing/recorded-run.ts";
 import { FEW, VENUE, scenarioOf } from "../../testing/scenario-text.ts";
-import { COLUMNS, columnPlace } from "../events/columns.ts";
+import { COLUMNS, columnPlace } from "../../results/events/columns.ts";
 import { DecimalScales, widelyScaled } from "./decimal-scales.ts";
 import { LogRow } from "./log-row.ts";
 import { ParquetColumn } from "./parquet-column.ts";

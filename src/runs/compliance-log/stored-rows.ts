@@ -14,11 +14,11 @@ import { openJournal } from "../../store/journal/recovery.ts";
 import { agentNamesOf, groupsOf } from "../../world/scenario/groups.ts";
 import { originMsOf } from "../../world/scenario/origin-of.ts";
 import type { World } from "../../world/world.ts";
-import { accountNames } from "../events/account-names.ts";
-import { decodeRecord, hasInstrument } from "../events/record-decoder.ts";
-import type { EventDraft, RunEventKind } from "../events/run-event.ts";
-import { type StoredRow, storedTable } from "../kinds/stored-table.ts";
-import { type FillRow, RESULT_FILES } from "../summary/session-results.ts";
+import { accountNames } from "../../results/events/account-names.ts";
+import { decodeRecord, hasInstrument } from "../../results/events/record-decoder.ts";
+import type { EventDraft, RunEventKind } from "../../results/events/run-event.ts";
+import { type StoredRow, storedTable } from "../../results/kinds/stored-table.ts";
+import { type FillRow, RESULT_FILES } from "../../results/summary/session-results.ts";
 import { decimalText } from "./decimal-text.ts";
 import type { LoggedFills } from "./logged-fills.ts";
 

@@ -6,14 +6,14 @@ import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
-import type { Desk } from "../../trading/desk.ts";
-import { watchFills } from "../events/desk-fills.ts";
+import type { Desk } from "../../desk-host/desk.ts";
+import { watchFills } from "../../results/events/desk-fills.ts";
 import { decisionListener } from "./decision-rows.ts";
 import type { HistoryTables } from "./history-tables.ts";
 import { PackedIntents } from "./packed-intents.ts";
 import type { FillRow, Row } from "./state.ts";
 import type { SwarmLog } from "./swarm-log.ts";
-import { exitReasonOf } from "../../trading/agents/fill-details.ts";
+import { exitReasonOf } from "../../desk-host/agents/fill-details.ts";
 
 /** Turns a desk's intents, fills and AI decisions into rows. */
 export class DeskRows implements DeskObserver {

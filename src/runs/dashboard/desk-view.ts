@@ -9,11 +9,11 @@ import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
-import { blocksOf } from "../../trading/desk-blocks.ts";
-import type { Desk } from "../../trading/desk.ts";
-import { ordersAtDesk } from "../../trading/orders-at-desk.ts";
-import { holdOf, withHolds } from "../../trading/strategy-holds.ts";
-import { limitValueText } from "../summary/limit-changes.ts";
+import { blocksOf } from "../../desk-host/desk-blocks.ts";
+import type { Desk } from "../../desk-host/desk.ts";
+import { ordersAtDesk } from "../../desk-host/orders-at-desk.ts";
+import { holdOf, withHolds } from "../../desk-host/strategy-holds.ts";
+import { limitValueText } from "../../results/summary/limit-changes.ts";
 import type {
   AgentView,
   DeskView,
@@ -26,11 +26,11 @@ import type {
   PositionView,
 } from "./state.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
-import { isBeingClosed } from "../../trading/close-position.ts";
-import { summarizeMembers } from "../summary/swarm-summary.ts";
+import { isBeingClosed } from "../../desk-host/close-position.ts";
+import { summarizeMembers } from "../../results/summary/swarm-summary.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import { addedCounts } from "../../trading/desk-record.ts";
-import { deskProfitOf } from "../summary/desk-profit.ts";
+import { addedCounts } from "../../desk-host/desk-record.ts";
+import { deskProfitOf } from "../../results/summary/desk-profit.ts";
 import { aboutOf } from "../../desk/model/agent-names.ts";
 
 export const BOOK_LEVELS = 10;

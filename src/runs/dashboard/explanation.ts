@@ -5,7 +5,7 @@ import type { Finding } from "../../desk/model/intent-outcome.ts";
 import { scopeTitle } from "../../desk/monitor/scope-text.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { qtyText } from "../../desk/monitor/market-text.ts";
-import { decimalsToShow, grouped } from "../summary/grouped.ts";
+import { decimalsToShow, grouped } from "../../core/grouped.ts";
 
 const MEANINGS = new Map(DENIED_REASONS.map(({ name, meaning }) => [name, meaning]));
 

@@ -1,13 +1,13 @@
 import type { AgentSignal, NewSignal } from "../../agents/agent-desk.ts";
 import type { RunningAgent } from "../../agents/port.ts";
-import { FORECAST, PAYMENT, TENDER } from "../../agents/swarm/brokers/messages.ts";
-import type { JointLeg } from "../../agents/swarm/coalition/joint-trade.ts";
-import { AGREE, OFFER, PROPOSE, REMIND, REPORT } from "../../agents/swarm/coalition/messages.ts";
-import { ESTIMATE } from "../../agents/swarm/distrust/informant.ts";
-import type { MessageType } from "../../agents/swarm/peers/message-type.ts";
-import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
+import { FORECAST, PAYMENT, TENDER } from "../../agents/peers/brokers/messages.ts";
+import type { JointLeg } from "../../agents/peers/coalition/joint-trade.ts";
+import { AGREE, OFFER, PROPOSE, REMIND, REPORT } from "../../agents/peers/coalition/messages.ts";
+import { ESTIMATE } from "../../agents/peers/distrust/informant.ts";
+import type { MessageType } from "../../agents/peers/message-type.ts";
+import type { PeerMessage } from "../../agents/peers/peer-port.ts";
 import { formatDuration } from "../../core/duration.ts";
-import { grouped } from "../summary/grouped.ts";
+import { grouped } from "../../core/grouped.ts";
 import { contentText, listText } from "./content-text.ts";
 import type { RunInfo } from "./state.ts";
 

@@ -3,7 +3,7 @@ import { EXTERNAL_ACCOUNT } from "../../market/ledger.ts";
 import type { Network } from "../../network/network.ts";
 import type { ReplicatedLedger } from "../../world/settlement/replicated-ledger.ts";
 import type { World } from "../../world/world.ts";
-import { summarizeNetwork } from "../summary/summary.ts";
+import { summarizeNetwork } from "../../results/summary/summary.ts";
 import { latestBlocks } from "./chain-view.ts";
 import type { Draft } from "./history-tables.ts";
 import type { ConversationView, LedgerView, Moment, NetworkView } from "./state.ts";

@@ -2,7 +2,7 @@ import type { DeniedReason } from "../../desk/model/denied-reason.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import { type Side, SIDE_NAMES } from "../../model/side.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { explanation } from "./explanation.ts";
 import type { HistoryTables, RowSource } from "./history-tables.ts";
 import { ROWS_MAX } from "./reduce.ts";

@@ -23,9 +23,9 @@
 // Any failure is `{ "error": "why" }` with a status of 400 or above, or a page for a request that accepts HTML.
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
-import type { KindLabel } from "../kinds/kind-name.ts";
-import type { MemberResult } from "../performance/member-results.ts";
-import type { ResultSummary } from "../performance/result-summary.ts";
+import type { KindLabel } from "../../results/kinds/kind-name.ts";
+import type { MemberResult } from "../../results/performance/member-results.ts";
+import type { ResultSummary } from "../../results/performance/result-summary.ts";
 import type { DashboardState, ScopeName } from "./state.ts";
 
 /** A row of the list of all runs. */

@@ -8,10 +8,10 @@ import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import type { Outage } from "../../network/faults/outage-map.ts";
 import type { DecisionRecord } from "../decisions/decision-record.ts";
 import type { SwarmView } from "./swarm-state.ts";
-import type { ForecastStanding } from "../../trading/forecast-watch.ts";
-import type { Held } from "../../trading/strategy-holds.ts";
-import type { MemberSummary } from "../summary/swarm-summary.ts";
-import type { DeskProfit } from "../summary/desk-profit.ts";
+import type { ForecastStanding } from "../../desk-host/forecast-watch.ts";
+import type { Held } from "../../desk-host/strategy-holds.ts";
+import type { MemberSummary } from "../../results/summary/swarm-summary.ts";
+import type { DeskProfit } from "../../results/summary/desk-profit.ts";
 import type { About } from "../../desk/model/agent-names.ts";
 
 /** Exact decimal text, such as "-109.82". */

@@ -1,5 +1,5 @@
-import { COALITION_FIGURES } from "../../agents/swarm/coalition/coalition-member.ts";
-import type { PeerRouter, SwarmWitness } from "../../agents/swarm/peers/peer-router.ts";
+import { COALITION_FIGURES } from "../../agents/peers/coalition/coalition-member.ts";
+import type { PeerRouter, SwarmWitness } from "../../agents/peers/peer-router.ts";
 import type { Kernel } from "../../kernel/kernel.ts";
 import { groupsOf, groupNameOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

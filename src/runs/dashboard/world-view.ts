@@ -4,7 +4,7 @@ import { Side } from "../../model/side.ts";
 import type { Outage } from "../../network/faults/outage-map.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
 import type { Group, World } from "../../world/world.ts";
-import { type ProfitMeter, profitMeter } from "../summary/profit-meter.ts";
+import { type ProfitMeter, profitMeter } from "../../results/summary/profit-meter.ts";
 import { BOOK_LEVELS } from "./desk-view.ts";
 import type { AgentView, Level, MarketView } from "./state.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { DecisionEvent } from "../../agents/decision-event.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import { withoutSecretTexts } from "../../store/keys/find-secrets.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { DecisionRecord } from "./decision-record.ts";
 import { applyStep, Prompts } from "./decision-record.ts";
 

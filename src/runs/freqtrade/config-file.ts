@@ -6,7 +6,7 @@ import * as z from "zod";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { UserError } from "../../core/errors.ts";
-import { readText } from "../inputs/read-text.ts";
+import { readText } from "../../loading/inputs/read-text.ts";
 import { parseInterval } from "../../core/bar-interval.ts";
 
 const CHARS_MAX = 1_000_000;

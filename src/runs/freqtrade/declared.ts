@@ -1,7 +1,7 @@
 // What a strategy that was written for Freqtrade says of itself. The other side is python/src/tradeswarm/freqtrade/.
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
-import type { Finding } from "../performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { configIn } from "../../agents/strategy/config-parameter.ts";
 
 /** The check of all findings on such a file. */

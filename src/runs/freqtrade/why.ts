@@ -1,7 +1,8 @@
 // Why a backtest's profit differs from Freqtrade's. It is counted in python/src/tradeswarm/freqtrade/why/.
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
-import type { Finding, RoundTrip, TrackRecord } from "../performance/track-record.ts";
+import type { RoundTrip, TrackRecord } from "../../results/performance/track-record.ts";
+import type { Finding } from "../../model/finding.ts";
 import { FREQTRADE } from "./declared.ts";
 
 /** A backtest of a Freqtrade file that has ended, and whose process still runs. */

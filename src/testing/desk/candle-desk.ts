@@ -9,7 +9,7 @@ import { DeskAction, deskOperation, journalChange } from "../../model/desk-contr
 import { RecordKind } from "../../model/record.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";

@@ -1,4 +1,4 @@
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { marketOf } from "../../world/markets.ts";
 import type { World } from "../../world/world.ts";

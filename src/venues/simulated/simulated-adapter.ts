@@ -1,4 +1,4 @@
-import type { VenueAdapter, VenueAdapterOptions } from "../../trading/venue-adapter.ts";
+import type { VenueAdapter, VenueAdapterOptions } from "../../desk-host/venue-adapter.ts";
 import { SimulatedFeed } from "./simulated-feed.ts";
 import { SimulatedPort } from "./simulated-port.ts";
 

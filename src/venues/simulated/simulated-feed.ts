@@ -7,7 +7,7 @@ import { FEED_RULES } from "../../model/feed-rules.ts";
 import type { FeedModeName } from "../../model/market-data.ts";
 import { Depth, FeedMode, LevelChangedWord, QuoteWord, SnapshotWord, SubscribeWord } from "../../model/market-data.ts";
 import { RecordKind } from "../../model/record.ts";
-import type { FeedSink, VenueAdapterOptions, VenueFeed } from "../../trading/venue-adapter.ts";
+import type { FeedSink, VenueAdapterOptions, VenueFeed } from "../../desk-host/venue-adapter.ts";
 import { FeedReader } from "./feed-reader.ts";
 
 /** By number of a FeedMode. */

@@ -3,7 +3,7 @@ import type { Nanos } from "../../core/units.ts";
 import type { Ledger } from "../../market/ledger.ts";
 import { PoolVenue } from "../../venues/pools/pool-venue.ts";
 import type { VenueActor } from "../../venues/simulated/venue-actor.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { inFlight } from "./in-flight.ts";
 
 /** Where the books of a desk and those of its venues are kept. */

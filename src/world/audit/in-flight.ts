@@ -2,7 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import { DEFAULT_EXECUTION_POLICY } from "../../desk/execution/execution-policy.ts";
 import { Balances } from "../../desk/portfolio/balances.ts";
 import { Side } from "../../model/side.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import type { OrderHistory } from "../../venues/simulated/order-history.ts";
 import { toClientOrderId, toOrderId } from "../../venues/simulated/order-ids.ts";
 

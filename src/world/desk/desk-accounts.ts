@@ -7,7 +7,7 @@ import type { VenueActor } from "../../venues/simulated/venue-actor.ts";
 import { wholeUnits } from "../scenario/amounts.ts";
 import type { DeskSpec } from "../scenario/desk-schema.ts";
 import { agentNameOf } from "../scenario/groups.ts";
-import type { PeerRouter } from "../../agents/swarm/peers/peer-router.ts";
+import type { PeerRouter } from "../../agents/peers/peer-router.ts";
 import { PeerGateway } from "../peers.ts";
 import { MARGIN_CREDIT_UNITS, marginedAssets } from "../scenario/described-instruments.ts";
 import { reportsOf } from "../scenario/check-desks.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import type { Standings } from "../../desk/monitor/standings.ts";
 import type { Scopes } from "../../desk/risk/scope.ts";
-import { DeskHistory, HISTORY_MAX } from "../../trading/desk-history.ts";
+import { DeskHistory, HISTORY_MAX } from "../../desk-host/desk-history.ts";
 
 test("a history of any length keeps so many points, evenly apart", () => {
   const history = new DeskHistory({ all: [] } as unknown as Scopes, {} as Standings);

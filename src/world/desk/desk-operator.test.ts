@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import type { ActorContext } from "../../kernel/actor.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { ANN, riskStage } from "../../testing/desk/risk-stage.ts";
-import type { OperatedDesk } from "../../trading/desk-operator.ts";
-import { DeskOperator } from "../../trading/desk-operator.ts";
+import type { OperatedDesk } from "../../desk-host/desk-operator.ts";
+import { DeskOperator } from "../../desk-host/desk-operator.ts";
 
 test("a fill is claimed for an agent, and for nothing else", () => {
   const { desk } = riskStage();

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { AgentSignal } from "../../agents/agent-desk.ts";
 import type { Market } from "../../agents/market.ts";
 import { createInstrument } from "../../model/instrument.ts";
-import { DeskSignals } from "../../trading/desk-signals.ts";
+import { DeskSignals } from "../../desk-host/desk-signals.ts";
 
 test("signals are withheld while a market's data is untrusted", () => {
   const instrument = createInstrument({ symbol: "ABM", base: "ABM", quote: "USD", tick: "0.01", lot: "1" });

@@ -1,10 +1,10 @@
 import { UserError } from "../../core/errors.ts";
 import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
-import { ListingChange } from "../../trading/relisting/listing-change.ts";
-import { relisted } from "../../trading/relisting/relisted.ts";
+import { ListingChange } from "../../desk-host/relisting/listing-change.ts";
+import { relisted } from "../../desk-host/relisting/relisted.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
-import type { Desk } from "../../trading/desk.ts";
+import type { Desk } from "../../desk-host/desk.ts";
 import { reportsOf } from "../scenario/check-desks.ts";
 import type { Scenario } from "../scenario/schema.ts";
 import { vacantDesk } from "./standalone-desk.ts";

@@ -1,5 +1,5 @@
 import type { Roster } from "../../desk/model/roster.ts";
-import type { DeskOptions } from "../../trading/desk-options.ts";
+import type { DeskOptions } from "../../desk-host/desk-options.ts";
 import { wholeUnits } from "../scenario/amounts.ts";
 import type { DeskSpec } from "../scenario/desk-schema.ts";
 

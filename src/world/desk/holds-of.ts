@@ -1,7 +1,7 @@
 import type { Market } from "../../agents/market.ts";
 import { lotsOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { UserError } from "../../core/errors.ts";
-import type { DeskOptions } from "../../trading/desk-options.ts";
+import type { DeskOptions } from "../../desk-host/desk-options.ts";
 import type { DeskSpec } from "../scenario/desk-schema.ts";
 import { isSpotExchange } from "../scenario/exchange-venues.ts";
 import type { Scenario } from "../scenario/schema.ts";

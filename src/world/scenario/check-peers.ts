@@ -1,10 +1,10 @@
-import { PeerDirectory } from "../../agents/swarm/peers/peer-directory.ts";
+import { PeerDirectory } from "../../agents/peers/peer-directory.ts";
 import type { Finding } from "./finding.ts";
 import { groupsOf, venueNameOf } from "./groups.ts";
 import { hint, isAgentOf } from "./name-checks.ts";
 import type { GroupSpec, Scenario } from "./schema.ts";
-import { MEMBERS_MAX } from "../../agents/swarm/coalition/shapley.ts";
-import { SCREENED_PEERS_MAX } from "../../agents/swarm/distrust/peer-screen.ts";
+import { MEMBERS_MAX } from "../../agents/peers/coalition/shapley.ts";
+import { SCREENED_PEERS_MAX } from "../../agents/peers/distrust/peer-screen.ts";
 
 /** A peer group needs a name of its own, and members that exist. */
 export function checkPeers(scenario: Scenario): Finding[] {

@@ -6,7 +6,7 @@ import { otherHistory } from "../../../src/backtest/histories/other-history.ts";
 import { runBacktest } from "../../../src/backtest/run-backtest.ts";
 import { HOUR_MS } from "../../../src/core/bar-interval.ts";
 import { RandomStream } from "../../../src/core/random.ts";
-import { EquityPath } from "../../../src/runs/performance/equity-path.ts";
+import { EquityPath } from "../../../src/results/performance/equity-path.ts";
 import { extent } from "../../../src/testing/extent.ts";
 import { randomBacktest } from "../../../src/testing/random-backtest.ts";
 import { HISTORY_START_MS, randomBars } from "../../../src/testing/random-history.ts";

@@ -5,7 +5,7 @@ import type { RunningAgent } from "../../../src/agents/port.ts";
 import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
 import { type BacktestOptions, runBacktest, runWithServices } from "../../../src/backtest/run-backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../../src/core/bar-interval.ts";
-import { findingText } from "../../../src/runs/performance/findings/finding-text.ts";
+import { findingText } from "../../../src/results/performance/findings/finding-text.ts";
 import { barsOf, type Row } from "../../../src/testing/scripted-backtest.ts";
 import { IN_STEP, swarm } from "./swarms.ts";
 

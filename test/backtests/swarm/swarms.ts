@@ -3,8 +3,8 @@ import { DEFAULT_MODEL } from "../../../src/backtest/layers/market-layers.ts";
 import { HOUR_MS } from "../../../src/core/bar-interval.ts";
 import { RandomStream } from "../../../src/core/random.ts";
 import { ALLOCATION_RULES } from "../../../src/desk/strategies/allocation-rules.ts";
-import type { Member, Rebalancing } from "../../../src/runs/inputs/swarm-file.ts";
-import { swarmModuleOf } from "../../../src/runs/inputs/swarm-module.ts";
+import type { Member, Rebalancing } from "../../../src/loading/inputs/swarm-file.ts";
+import { swarmModuleOf } from "../../../src/loading/inputs/swarm-module.ts";
 import { randomBacktest } from "../../../src/testing/random-backtest.ts";
 import { randomStrategy } from "../../../src/testing/random-strategy.ts";
 

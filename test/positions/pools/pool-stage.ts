@@ -3,7 +3,7 @@ import { defineAgent } from "../../../src/agents/define-agent.ts";
 import type { AgentFactory, RunningAgent } from "../../../src/agents/port.ts";
 import type { Market } from "../../../src/agents/market.ts";
 import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
-import type { Desk } from "../../../src/trading/desk.ts";
+import type { Desk } from "../../../src/desk-host/desk.ts";
 import type { PoolCase } from "./random-pools.ts";
 
 export const CONFIRMATIONS = 24;

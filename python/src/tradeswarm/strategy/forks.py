@@ -2,7 +2,7 @@
 
 Before each run the engine sends an order, a line of JSON with the strategy's `path`, the working `folder`, and the
 `libraries` to import ahead. An order without a path only names libraries, for a run that is yet to come.
-The engine's side is src/runs/python/spare-python.ts.
+The engine's side is src/loading/python/spare-python.ts.
 """
 
 import importlib
@@ -23,7 +23,7 @@ from .process import serve
 _WAKE_BYTE = b"\xff"
 _LAST_BYTE = b"\xfe"
 _LOOK_SECONDS = 0.02
-"""See src/runs/python/pipe-channel.ts."""
+"""See src/loading/python/pipe-channel.ts."""
 _REPORT_BYTES_MAX = 4096
 """A pipe takes this much without a reader."""
 

@@ -6,7 +6,7 @@ import threading
 import time
 
 EXIT_CODE = 86
-"""The engine names the cause by it, in src/runs/python/python-process.ts."""
+"""The engine names the cause by it, in src/loading/python/python-process.ts."""
 _LOOK_SECONDS = 0.1
 
 

@@ -1,4 +1,4 @@
-"""A strategy's own functions, which may wait and use the network. See src/runs/python/service-processes.ts."""
+"""A strategy's own functions, which may wait and use the network. See src/loading/python/service-processes.ts."""
 
 import dataclasses
 import inspect

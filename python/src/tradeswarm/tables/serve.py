@@ -1,4 +1,4 @@
-"""Answers the engine's requests for a table. Its side is src/runs/python/python-tables.ts, and table-proxy.ts."""
+"""Answers the engine's requests for a table. Its side is src/loading/python/python-tables.ts, and table-proxy.ts."""
 
 import base64
 import json

@@ -3,7 +3,7 @@ import { type Nanos, NS_PER_MILLISECOND } from "../../../core/units.ts";
 import type { AgentHost } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import type { Quote } from "../../port.ts";
-import type { PeerMessage } from "../../swarm/peers/peer-port.ts";
+import type { PeerMessage } from "../../peers/peer-port.ts";
 import type { Loaded, TalkHandler } from "./remote-protocol.ts";
 
 /** Quotes that have waited this long give way to a newer one. In simulated time a handler takes far less, so none does. */

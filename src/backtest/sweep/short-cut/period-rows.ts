@@ -2,7 +2,7 @@ import type { Candles } from "../../../agents/strategy/tables/table-rows.ts";
 import { assert } from "../../../core/assert.ts";
 import { firstFrom } from "../../../core/first-from.ts";
 import type { BarChunk, Bars } from "../../../data/bar-types.ts";
-import type { Calendar } from "../../../runs/performance/calendar.ts";
+import type { Calendar } from "../../../core/calendar.ts";
 import { BarCursor } from "../../engine/bar-cursor.ts";
 
 /** A table's candles as one chunk. The rows from before the period have only their openings and prices. */

@@ -1,4 +1,4 @@
-import { MARK_NUMBERS, type TrackRecorder } from "../../../runs/performance/track-recorder.ts";
+import { MARK_NUMBERS, type TrackRecorder } from "../../../results/performance/track-recorder.ts";
 import type { Sleeve } from "../../engine/sleeve.ts";
 import type { PeriodRows } from "./period-rows.ts";
 

@@ -7,7 +7,7 @@ import type { MadeTable } from "../../../agents/strategy/tables/table-source.ts"
 import { assert } from "../../../core/assert.ts";
 import { firstFrom } from "../../../core/first-from.ts";
 import type { Bars } from "../../../data/bar-types.ts";
-import type { TrackRecord } from "../../../runs/performance/track-record.ts";
+import type { TrackRecord } from "../../../results/performance/track-record.ts";
 import type { BacktestOptions } from "../../backtest-record.ts";
 import { BarCursor } from "../../engine/bar-cursor.ts";
 import { type Stage, stageOf } from "../../engine/stage.ts";

@@ -1,6 +1,6 @@
 // Keeps the short cut honest during one job, and tells the user what became of it.
-import { numberText, plural } from "../../../runs/performance/figure-text.ts";
-import type { Finding } from "../../../runs/performance/track-record.ts";
+import { numberText, plural } from "../../../core/figure-text.ts";
+import type { Finding } from "../../../model/finding.ts";
 
 /** Of so many runs, one is made both ways. A fault that most variants have shows early, so later runs need fewer checks. */
 const RUNS_PER_COMPARISON = { early: 50, later: 250 };

@@ -4,8 +4,8 @@ import { flagsFor, nextFlagged } from "../../../agents/strategy/tables/follow-ro
 import type { MadeTable, TableSource } from "../../../agents/strategy/tables/table-source.ts";
 import { checkTerms } from "../../../agents/strategy/tables/table-terms.ts";
 import { UserError } from "../../../core/errors.ts";
-import type { TrackRecord } from "../../../runs/performance/track-record.ts";
-import type { Tally } from "../../../runs/performance/track-recorder.ts";
+import type { TrackRecord } from "../../../results/performance/track-record.ts";
+import type { Tally } from "../../../results/performance/track-recorder.ts";
 import type { BacktestOptions } from "../../backtest-record.ts";
 import { openSleeves } from "../../engine/sleeve.ts";
 import { withTableName } from "../../host/backtest-tables.ts";

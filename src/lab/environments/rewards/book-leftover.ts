@@ -3,7 +3,7 @@ import { assert } from "../../../core/assert.ts";
 import type { Lots } from "../../../core/units.ts";
 import { sideOf } from "../../../model/order-flags.ts";
 import { Side } from "../../../model/side.ts";
-import type { Desk } from "../../../trading/desk.ts";
+import type { Desk } from "../../../desk-host/desk.ts";
 import { feeScheduleOf } from "../../../world/fee-schedule.ts";
 import type { World } from "../../../world/world.ts";
 import { finishingCost, type FinishingTerms } from "./finishing-cost.ts";

@@ -1,6 +1,6 @@
 import type { View } from "../../../agents/tasks/task.ts";
 import { assert } from "../../../core/assert.ts";
-import type { Desk } from "../../../trading/desk.ts";
+import type { Desk } from "../../../desk-host/desk.ts";
 import { agentNameOf } from "../../../world/scenario/groups.ts";
 import type { World } from "../../../world/world.ts";
 

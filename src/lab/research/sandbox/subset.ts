@@ -1,7 +1,7 @@
 import { parse } from "@babel/parser";
 import { messageOf } from "../../../agents/guard/isolation.ts";
 import { UserError } from "../../../core/errors.ts";
-import { stripTypes } from "../../../runs/inputs/module-hooks.ts";
+import { stripTypes } from "../../../loading/inputs/module-hooks.ts";
 
 export const CODE_CHARS_MAX = 12_000;
 const PROBLEMS_MAX = 8;

@@ -1,9 +1,9 @@
-import { median } from "../../../agents/swarm/distrust/aggregate.ts";
-import type { PeerFollowerParameters } from "../../../agents/swarm/distrust/peer-follower.ts";
-import { accusationFigure } from "../../../agents/swarm/distrust/peer-follower.ts";
-import type { Misconduct } from "../../../agents/swarm/distrust/peer-screen.ts";
-import { MISCONDUCTS } from "../../../agents/swarm/distrust/peer-screen.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import { median } from "../../../agents/peers/distrust/aggregate.ts";
+import type { PeerFollowerParameters } from "../../../agents/peers/distrust/peer-follower.ts";
+import { accusationFigure } from "../../../agents/peers/distrust/peer-follower.ts";
+import type { Misconduct } from "../../../agents/peers/distrust/peer-screen.ts";
+import { MISCONDUCTS } from "../../../agents/peers/distrust/peer-screen.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import type { StudyRun } from "../../study/study.ts";
 import { slowDealerScenario } from "../slow-dealer.ts";

@@ -1,6 +1,6 @@
 import type { Nanos, Ticks } from "../../../core/units.ts";
 import { NS_PER_SECOND } from "../../../core/units.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import type { SeenTrade } from "../price-watcher.ts";
 
 /** A fall is over when so much of it has been made good. */

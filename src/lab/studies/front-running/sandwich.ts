@@ -1,7 +1,7 @@
 import { committing } from "../../../agents/committing.ts";
 import { institution } from "../../../agents/population/institution.ts";
 import { NS_PER_SECOND } from "../../../core/units.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import type { ScenarioInput } from "../../study/fly-scenario.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { gainOf } from "../../study/gain.ts";

@@ -1,4 +1,4 @@
-import { paidFigure } from "../../../agents/swarm/peers/peer-counts.ts";
+import { paidFigure } from "../../../agents/peers/peer-counts.ts";
 import { Side } from "../../../model/side.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { gainOf } from "../../study/gain.ts";

@@ -1,5 +1,5 @@
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import type { ScenarioInput } from "../../study/fly-scenario.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { Shocks } from "./shocks.ts";

@@ -1,5 +1,5 @@
 import { NS_PER_SECOND } from "../../../core/units.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import { noEdge, withEdge } from "../../study/edge.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { starNetwork } from "../../study/star-network.ts";

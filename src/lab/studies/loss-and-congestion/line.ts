@@ -1,7 +1,7 @@
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../../core/units.ts";
 import type { Edge } from "../../study/edge.ts";
 import { noEdge, withEdge } from "../../study/edge.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { investor } from "../latency-arbitrage/investor.ts";
 import { drawNews, valueOf } from "../latency-arbitrage/news.ts";

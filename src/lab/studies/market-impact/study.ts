@@ -1,6 +1,6 @@
 import { UserError } from "../../../core/errors.ts";
 import { formatDuration } from "../../../core/duration.ts";
-import type { ReportTable } from "../../../runs/report/table.ts";
+import type { ReportTable } from "../../../results/report/table.ts";
 import type { Days, Formula } from "../../realism/days.ts";
 import { estimateOver, estimateText, impactExponent, impactLeft, measuresOf } from "../../realism/days.ts";
 import type { Purchase } from "../../realism/impact.ts";

@@ -1,5 +1,5 @@
 import type { ActivityOptions } from "../../../agents/activity.ts";
-import type { ReportTable } from "../../../runs/report/table.ts";
+import type { ReportTable } from "../../../results/report/table.ts";
 import type { Scenario } from "../../../world/scenario/schema.ts";
 import { measuresOf } from "../../realism/days.ts";
 import { FACTS, FACT_PURCHASES } from "../../realism/facts.ts";

@@ -3,7 +3,7 @@ import { meanOrNull } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_SECOND } from "../../../core/units.ts";
 import type { Nanos } from "../../../core/units.ts";
 import type { Samples } from "../../../world/observer.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { investor } from "../latency-arbitrage/investor.ts";
 import { newsMaker } from "../latency-arbitrage/news-maker.ts";

@@ -1,5 +1,5 @@
 import { defineAgent } from "../../../agents/define-agent.ts";
-import { median } from "../../../agents/swarm/distrust/aggregate.ts";
+import { median } from "../../../agents/peers/distrust/aggregate.ts";
 import { RandomStream } from "../../../core/random.ts";
 import { mean } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../../core/units.ts";

@@ -1,6 +1,6 @@
 import { defaultWashTraderParameters, washTrader } from "../../../agents/population/wash-trader.ts";
 import { NS_PER_MINUTE } from "../../../core/units.ts";
-import type { Value } from "../../../runs/performance/statistics/estimate.ts";
+import type { Value } from "../../../results/performance/statistics/estimate.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { gainOf } from "../../study/gain.ts";
 import { withParameters } from "../../study/with-parameters.ts";

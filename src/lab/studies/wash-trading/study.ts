@@ -1,6 +1,6 @@
 import type { Arm, Findings } from "../../study/study.ts";
 import { defineStudy } from "../../study/study.ts";
-import { sideOf } from "../../../runs/performance/statistics/estimate.ts";
+import { sideOf } from "../../../results/performance/statistics/estimate.ts";
 import type { FarmTreatment } from "./farm.ts";
 import { runFarm } from "./farm.ts";
 

@@ -1,5 +1,5 @@
-import { intervalOf, type Part, pseudoValues } from "../../../runs/performance/statistics/block-ratio.ts";
-import { CONFIDENCE } from "../../../runs/performance/statistics/estimate.ts";
+import { intervalOf, type Part, pseudoValues } from "../../../results/performance/statistics/block-ratio.ts";
+import { CONFIDENCE } from "../../../results/performance/statistics/estimate.ts";
 import type { Compared } from "./panel-result.ts";
 
 const DIFFERENCE_CONFIDENCE = 0.99;

@@ -1,7 +1,7 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_SECOND, type Nanos } from "../../../core/units.ts";
-import { BP, gainsOf, HORIZONS_PER_BLOCK, HORIZONS_SECONDS } from "../../../runs/performance/maker/markouts.ts";
-import { BLOCKS_MIN, type Part } from "../../../runs/performance/statistics/block-ratio.ts";
+import { BP, gainsOf, HORIZONS_PER_BLOCK, HORIZONS_SECONDS } from "../../../results/performance/maker/markouts.ts";
+import { BLOCKS_MIN, type Part } from "../../../results/performance/statistics/block-ratio.ts";
 import { compareRatios } from "./compare-ratios.ts";
 import type { AfterFill, Block, Compared, Interval, RuleResult } from "./panel-result.ts";
 import type { RuleTape, TapedFill, TapedOrder } from "./rule-tape.ts";

@@ -1,5 +1,5 @@
 import type { Nanos } from "../../../core/units.ts";
-import type { Interval } from "../../../runs/performance/statistics/block-ratio.ts";
+import type { Interval } from "../../../results/performance/statistics/block-ratio.ts";
 
 export const RULE_KINDS = ["maker", "taker", "execution"] as const;
 export type RuleKind = (typeof RULE_KINDS)[number];

@@ -1,5 +1,5 @@
-import { numberText, plural } from "../../../runs/performance/figure-text.ts";
-import type { Finding } from "../../../runs/performance/track-record.ts";
+import { numberText, plural } from "../../../core/figure-text.ts";
+import type { Finding } from "../../../model/finding.ts";
 import type { PanelResult } from "../panel/panel-result.ts";
 import type { Score } from "../scores.ts";
 import type { Figure, Judgement } from "../twin.ts";

@@ -1,6 +1,6 @@
-import { numberText } from "../../../runs/performance/figure-text.ts";
-import { escapeHtml } from "../../../runs/report/html.ts";
-import { plot, scaleOf } from "../../../runs/report/results/time-charts.ts";
+import { numberText } from "../../../core/figure-text.ts";
+import { escapeHtml } from "../../../results/report/html.ts";
+import { plot, scaleOf } from "../../../results/report/results/time-charts.ts";
 import { px } from "../../study/chart-style.ts";
 import type { Score } from "../scores.ts";
 import { isClose } from "./findings.ts";

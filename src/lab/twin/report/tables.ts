@@ -1,6 +1,6 @@
 import { formatDuration } from "../../../core/duration.ts";
-import { amountText, numberText, plural, signed } from "../../../runs/performance/figure-text.ts";
-import type { ReportTable } from "../../../runs/report/table.ts";
+import { amountText, numberText, plural, signed } from "../../../core/figure-text.ts";
+import type { ReportTable } from "../../../results/report/table.ts";
 import type { Compared, Interval, PanelResult, RuleResult } from "../panel/panel-result.ts";
 import type { Score } from "../scores.ts";
 import type { Figure, Judgement, Twin } from "../twin.ts";

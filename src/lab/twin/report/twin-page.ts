@@ -1,5 +1,11 @@
-import { escapeHtml, tableOf } from "../../../runs/report/html.ts";
-import { findingsHtml, type Panel, panelHtml, panelPage, tablePanel } from "../../../runs/report/results/panel-page.ts";
+import { escapeHtml, tableOf } from "../../../results/report/html.ts";
+import {
+  findingsHtml,
+  type Panel,
+  panelHtml,
+  panelPage,
+  tablePanel,
+} from "../../../results/report/results/panel-page.ts";
 import type { Score } from "../scores.ts";
 import type { Judgement } from "../twin.ts";
 import { twinFindings } from "./findings.ts";

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 
-import type { BusInput } from "../../../trading/bus-input.ts";
+import type { BusInput } from "../../../desk-host/bus-input.ts";
 import { watchRedundancy } from "./redundancy-watch.ts";
 
 test("a short failure is passed over, and one that keeps returning is reported once, until it is mended", () => {

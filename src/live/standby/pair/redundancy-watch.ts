@@ -1,4 +1,4 @@
-import type { BusInput } from "../../../trading/bus-input.ts";
+import type { BusInput } from "../../../desk-host/bus-input.ts";
 import type { Succession } from "../succession.ts";
 
 const LOOK_MS = 500;

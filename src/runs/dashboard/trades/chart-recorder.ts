@@ -1,7 +1,7 @@
 import type { Sight } from "../../../agents/hosted-agent.ts";
-import type { Desk } from "../../../trading/desk.ts";
-import { ExitWatch } from "../../events/desk-exits.ts";
-import { watchFills } from "../../events/desk-fills.ts";
+import type { Desk } from "../../../desk-host/desk.ts";
+import { ExitWatch } from "../../../results/events/desk-exits.ts";
+import { watchFills } from "../../../results/events/desk-fills.ts";
 import { BARS_AFTER, BARS_BEFORE, candleOf } from "./trade-chart.ts";
 import type { Candle, ChartRow, Owner } from "./trade-views.ts";
 

@@ -1,8 +1,8 @@
 import type { Followed } from "../../../agents/hosted-agent.ts";
-import type { Desk } from "../../../trading/desk.ts";
+import type { Desk } from "../../../desk-host/desk.ts";
 import type { AgentCharts } from "../state.ts";
 import { ChartRecorder } from "./chart-recorder.ts";
-import type { ExitLevels } from "../../performance/track-record.ts";
+import type { ExitLevels } from "../../../results/performance/track-record.ts";
 import { ownerKey } from "../../charts/trade-index.ts";
 import { CHART_BARS, chartUntil } from "./trade-chart.ts";
 import type { Candle, ChartQuery, ChartRow, StrategyChart } from "./trade-views.ts";

@@ -1,6 +1,6 @@
 import type { Bar } from "../../../agents/bar.ts";
-import { exitPathFinder, type OwnedLevels } from "../../performance/exit-paths.ts";
-import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import { exitPathFinder, type OwnedLevels } from "../../../results/performance/exit-paths.ts";
+import type { RoundTrip, TrackFill } from "../../../results/performance/track-record.ts";
 import type { Candle, ChartRow, Owner, TradeChart } from "./trade-views.ts";
 
 export const BARS_BEFORE = 200;

@@ -1,8 +1,8 @@
 // Sorts, searches and pages a run's trades. Only those of a page are read.
 import { UserError } from "../../../core/errors.ts";
 import { indexOfTrades, ownerKey, type TradeLabel } from "../../charts/trade-index.ts";
-import type { RoundTrip } from "../../performance/track-record.ts";
-import { legsOf } from "../../performance/whole-trades.ts";
+import type { RoundTrip } from "../../../results/performance/track-record.ts";
+import { legsOf } from "../../../results/performance/whole-trades.ts";
 import { exitReasonText } from "./exit-reason-text.ts";
 import type { ShownTrade, TradeChoice, TradeList, TradeQuery, Trades, TradeSource, TradeView } from "./trade-views.ts";
 

@@ -1,5 +1,5 @@
 import type { TradeIndex } from "../../charts/trade-index.ts";
-import type { ExitLevels, RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import type { ExitLevels, RoundTrip, TrackFill } from "../../../results/performance/track-record.ts";
 import type { DecisionRecord } from "../../decisions/decision-record.ts";
 
 // Trades as the page gets them. Times are milliseconds since the run's start; prices and quantities are plain numbers.

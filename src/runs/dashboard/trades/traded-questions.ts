@@ -1,7 +1,7 @@
 import type { DecisionEvent } from "../../../agents/decision-event.ts";
 import { applyStep, type DecisionRecord, Prompts } from "../../decisions/decision-record.ts";
 import { unixMsOf } from "../../decisions/question-parts.ts";
-import type { RoundTrip } from "../../performance/track-record.ts";
+import type { RoundTrip } from "../../../results/performance/track-record.ts";
 import type { TradeChart } from "./trade-views.ts";
 
 const KEPT_MAX = 20_000;

@@ -2,19 +2,19 @@ import type { Fill } from "../../../agents/port.ts";
 import { priceOf, qtyOf } from "../../../agents/strategy/plain-numbers.ts";
 import { SIDE_NAMES } from "../../../model/side.ts";
 import type { World } from "../../../world/world.ts";
-import { valueFill, valueFunding, watchFills } from "../../events/desk-fills.ts";
-import { pairsJoined } from "../../performance/hedged-trades.ts";
-import { asQuoted } from "../../performance/sources/session-fills.ts";
-import { withMembers } from "../../performance/whole-trades.ts";
-import { RoundTrips } from "../../performance/round-trips.ts";
-import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import { valueFill, valueFunding, watchFills } from "../../../results/events/desk-fills.ts";
+import { pairsJoined } from "../../../results/performance/hedged-trades.ts";
+import { asQuoted } from "../../../results/performance/sources/session-fills.ts";
+import { withMembers } from "../../../results/performance/whole-trades.ts";
+import { RoundTrips } from "../../../results/performance/round-trips.ts";
+import type { RoundTrip, TrackFill } from "../../../results/performance/track-record.ts";
 import { venueMarkets } from "../world-view.ts";
 import { ChartRecorder } from "./chart-recorder.ts";
 import { tradeChart } from "./trade-chart.ts";
 import { tradesInMemory } from "./trade-list.ts";
 import type { ChartRow, TradeChart, Trades, TradeSource } from "./trade-views.ts";
 import { TradedQuestions } from "./traded-questions.ts";
-import { fundedTrades, type FundingPaid } from "../../performance/trade-funding.ts";
+import { fundedTrades, type FundingPaid } from "../../../results/performance/trade-funding.ts";
 
 /** A list that reaches this length loses its older half. */
 const KEPT_MAX = 100_000;
