@@ -19,14 +19,13 @@ const FAILS = `
   test("sums", () => {
     if (!existsSync("mended")) throw new Error("wrong with seed " + process.env.TRADESWARM_PROPERTY_SEED);
   });`;
-/** Starts a process in a group of its own, and computes for ever the first time. */
+/** Starts a process in a group of its own, and computes for ever. */
 const HANGS = `
   import { spawn } from "node:child_process";
-  import { existsSync, renameSync, writeFileSync } from "node:fs";
+  import { renameSync, writeFileSync } from "node:fs";
   import { tmpdir } from "node:os";
   import { test } from "vitest";
   test("hangs", () => {
-    if (existsSync("started.json")) return;
     const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], { detached: true, stdio: "ignore" });
     writeFileSync("draft", JSON.stringify({ ids: [process.ppid, process.pid, child.pid], folder: tmpdir() }));
     renameSync("draft", "started.json");
@@ -72,21 +71,18 @@ test("-t chooses tests by name", () => {
   expect(code).toBe(0);
 });
 
-test("the limit stops a file that never ends, and the next soak goes on behind it", () => {
+test("a file that never ends is stopped when its slice is over, and the next one begins", () => {
   const root = project({ "test/a.soak.ts": NEVER_ENDS, "test/b.soak.ts": NEVER_ENDS });
-  const first = soak(root, ["--minutes", "0.01"]);
-  expect(first.text).toMatch(/stopped after[^]*NOT FINISHED: test\/a\.soak\.ts[^]*1 of 2 files left/);
-  expect(first.code).toBe(0);
-  expect(soak(root, ["--minutes", "0.01"]).text).toMatch(
-    /\[2\/2\] test\/b[^]*has ended with 2 of 2 files not finished/,
-  );
+  const { code, text } = soak(root, ["--minutes", "0.02"]);
+  expect(text).toMatch(/stopped after[^]*\[2\/2\] test\/b[^]*and 2 were stopped/);
+  expect(code).toBe(0);
 });
 
 test.each([
   ["SIGINT", 130],
   ["SIGTERM", 143],
   ["SIGKILL", null],
-] as const)("after %s no process or temporary file is left, and the soak goes on there", async (signal, code) => {
+] as const)("after %s no process or temporary file is left", async (signal, code) => {
   const root = project({ "test/a.soak.ts": PASSES, "test/b.soak.ts": HANGS });
   const child = spawn(process.execPath, [MAIN], { cwd: root, env: ENVIRONMENT, stdio: "ignore", detached: true });
   onTestFinished(() => void child.kill());
@@ -101,14 +97,13 @@ test.each([
   expect(child.exitCode).toBe(code);
   await expect.poll(() => ids.filter(isRunning)).toEqual([]);
   await expect.poll(() => existsSync(folder)).toBe(false);
-  expect(soak(root, []).text).toMatch(/1 of 2 files to run\.\n\[2\/2\] test\/b\.soak\.ts\n +1 passed/);
 });
 
 test("a damaged state is refused and left alone, and --restart starts over", () => {
   const root = project({ "test/a.soak.ts": PASSES, ".soak/state.json": "{" });
   expect(soak(root, [])).toEqual({ code: 2, text: expect.stringMatching(/^error: .*damaged.*--restart\n$/) as string });
   expect(readFileSync(join(root, ".soak/state.json"), "utf8")).toBe("{");
-  expect(soak(root, ["--restart"]).text).toContain("Round 1 is done.");
+  expect(soak(root, ["--restart"]).text).toContain("1 passed, 0 failed");
 });
 
 test.each([

@@ -1,4 +1,4 @@
-// Runs the tests whose size or seeds differ from CI's, file by file, and goes on where the last soak stopped.
+// Runs the tests whose size or seeds differ from CI's, file by file.
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { constants } from "node:os";
@@ -19,7 +19,6 @@ interface Options {
   readonly restart?: true;
 }
 
-const MS_PER_MINUTE = 60_000;
 /** Node's timers reach 24 days. */
 const MINUTES_MAX = 30_000;
 const EXIT_BAD_INPUT = 2;
@@ -27,18 +26,19 @@ const EXIT_BAD_INPUT = 2;
 const EXIT_SIGNAL_BASE = 128;
 
 const program = new Command("npm run soak --")
-  .description("Runs the tests whose size or seeds differ from CI's, and goes on where it stopped.")
+  .description("Runs the tests whose size or seeds differ from CI's, with new seeds each time.")
   .argument("[paths...]", "only files with one of these in their path")
-  .option("--minutes <number>", "stops after this time; without it, at the end of the round", parseMinutes)
+  .option(
+    "--minutes <number>",
+    "the time in all, of which each file gets a slice; without it, each runs to its end",
+    parseMinutes,
+  )
   .option("-t, --testNamePattern <pattern>", "only tests whose names match", parsePattern)
-  .option("--restart", "forgets all places and failures first")
+  .option("--restart", "forgets earlier failures first")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_INPUT))
   .parse();
 const { minutes = Infinity, testNamePattern, restart } = program.opts<Options>();
 const root = process.cwd();
-
-const timeUp = new AbortController();
-if (minutes !== Infinity) setTimeout(() => timeUp.abort(), minutes * MS_PER_MINUTE).unref();
 
 const interruption = new AbortController();
 for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -54,8 +54,15 @@ try {
   const choice = { paths: program.args, testName: testNamePattern, variables: soakVariables() };
   const files = chosenFiles(root, choice.paths, print);
   if (restart) rmSync(join(root, SOAK_FOLDER), { recursive: true, force: true });
-  const signals = { timeUp: timeUp.signal, interruption: interruption.signal };
-  const isGreen = await runSoak({ root, choice, files, minutes, ...signals, runFile: installAndRun, print });
+  const isGreen = await runSoak({
+    root,
+    choice,
+    files,
+    minutes,
+    interruption: interruption.signal,
+    runFile: installAndRun,
+    print,
+  });
   if (!isGreen) process.exitCode = 1;
 } catch (error) {
   if (!(error instanceof SoakError)) throw error;

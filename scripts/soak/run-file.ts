@@ -13,7 +13,9 @@ export interface FileRun {
   readonly file: string;
   readonly testName: string | undefined;
   readonly variables: Readonly<Record<string, string>>;
-  /** Stops the file. */
+  /** Its slice of the soak's time. Infinity if there is no limit. */
+  readonly secondsMax: number;
+  /** Stops the file sooner. */
   readonly signal: AbortSignal;
 }
 
@@ -38,7 +40,9 @@ export async function runFile(run: FileRun): Promise<Outcome> {
   rmSync(reportPath, { force: true });
 
   const startMs = performance.now();
-  const exitCode = await runVitest(run, { logPath, reportPath });
+  const timeUp = run.secondsMax === Infinity ? [] : [AbortSignal.timeout(Math.ceil(run.secondsMax * MS_PER_SECOND))];
+  const signal = AbortSignal.any([run.signal, ...timeUp]);
+  const exitCode = await runVitest({ ...run, signal }, { logPath, reportPath });
   const seconds = (performance.now() - startMs) / MS_PER_SECOND;
   const output = readFileSync(logPath, "utf8");
   const report = takeReport(reportPath);
@@ -47,7 +51,7 @@ export async function runFile(run: FileRun): Promise<Outcome> {
   }
 
   const failure = report === undefined ? undefined : failuresOf(report, root).at(0);
-  if (failure === undefined && run.signal.aborted) return { kind: "stopped", seconds };
+  if (failure === undefined && signal.aborted) return { kind: "stopped", seconds };
   // A failure's log has the seed in its name, so that a run with another seed does not overwrite it.
   const log = `${logStem}.failed-${run.variables[SEED_VARIABLE]}.log`;
   renameSync(logPath, join(root, log));

@@ -18,6 +18,8 @@ interface Plan {
 interface Result {
   readonly started: readonly string[];
   readonly seeds: Readonly<Record<string, string>>;
+  /** The minutes that each file has had. */
+  readonly used: readonly number[];
   readonly text: string;
   readonly isGreen: boolean;
 }
@@ -25,123 +27,66 @@ interface Result {
 /** Runs a soak of made-up files on a made-up clock. */
 async function soak(root: string, plan: Plan): Promise<Result> {
   const minutes = plan.minutes ?? Infinity;
-  const timeUp = new AbortController();
   const interruption = new AbortController();
   const seeds: Record<string, string> = {};
   const lines: string[] = [];
-  let minutesUsed = 0;
-  const runFile = async ({ file, variables, signal, testName }: FileRun): Promise<Outcome> => {
+  const used: number[] = [];
+  const runFile = async ({ file, variables, secondsMax, signal, testName }: FileRun): Promise<Outcome> => {
     seeds[file] = variables[SEED_VARIABLE];
-    minutesUsed += plan.files[file];
-    if (minutesUsed > minutes) timeUp.abort();
+    const seconds = Math.min(secondsMax, 60 * plan.files[file]);
+    used.push(seconds / 60);
     if (file === plan.interruptedIn) interruption.abort();
-    if (signal.aborted) return { kind: "stopped", seconds: 1 };
-    if (minutesUsed === minutes) timeUp.abort();
-    if (file === plan.fails) return { kind: "failed", seconds: 1, output: "1 is not 2", test: "sums", log: "a.log" };
+    if (signal.aborted || seconds < 60 * plan.files[file]) return { kind: "stopped", seconds };
+    if (file === plan.fails) return { kind: "failed", seconds, output: "1 is not 2", test: "sums", log: "a.log" };
     const passed = testName === "nothing" ? 0 : 1;
-    return { kind: "passed", seconds: 1, output: "noise\nSKIPPED: no data\n", passed, skipped: 0 };
+    return { kind: "passed", seconds, output: "noise\nSKIPPED: no data\n", passed, skipped: 0 };
   };
   const isGreen = await runSoak({
     root,
     choice: { paths: [], testName: undefined, variables: {}, ...plan.choice },
     files: Object.keys(plan.files),
     minutes,
-    timeUp: timeUp.signal,
     interruption: interruption.signal,
     runFile,
     print: (line) => lines.push(line),
   });
-  return { started: Object.keys(seeds), seeds, text: lines.join("\n"), isGreen };
+  return { started: Object.keys(seeds), seeds, used, text: lines.join("\n"), isGreen };
 }
 
-test("a soak goes on with the file that the last one had to stop, and then begins a new round with new seeds", async () => {
+test("each file gets a slice of the time, and what one leaves goes to the later ones", async () => {
   const root = madeUpProject();
-  const plan = { files: { a: 8, b: 8, c: 8, d: 8 }, minutes: 20 };
+  const plan = { files: { a: 60, b: 1, c: 60, d: 3 }, minutes: 20 };
   const first = await soak(root, plan);
-  expect(first).toMatchObject({ started: ["a", "b", "c"], isGreen: true });
-  expect(first.text).toContain("Round 1 has 2 of 4 files left.");
+  expect(first).toMatchObject({ used: [5, 1, 7, 3], isGreen: true });
+  expect(first.text).toContain("Of 4 files, 2 passed, 0 failed, and 2 were stopped");
   expect(first.text).toContain("SKIPPED: no data");
-  expect(first.text).not.toMatch(/noise|NOT FINISHED/);
-
-  const second = await soak(root, plan);
-  expect(second.started).toEqual(["c", "d"]);
-  expect(second.text).toMatch(/\[3\/4\] c[^]*Round 1 is done\./);
-
-  const third = await soak(root, plan);
-  expect(third.text).toContain("round 2: 4 of 4 files");
-  expect(third.seeds).not.toEqual(first.seeds);
+  expect(first.text).not.toContain("noise");
+  expect((await soak(root, plan)).seeds).not.toEqual(first.seeds);
 });
 
-test("no file is begun once the time is up", async () => {
-  expect((await soak(madeUpProject(), { files: { a: 20, b: 1 }, minutes: 20 })).started).toEqual(["a"]);
-});
-
-test("a file that is longer than the limit gets all of it once, and is then named until it has had enough", async () => {
-  const root = madeUpProject();
-  const files = { a: 1, long: 36, c: 1 };
-  expect((await soak(root, { files, minutes: 20 })).started).toEqual(["a", "long"]);
-  expect((await soak(root, { files, minutes: 20 })).started).toEqual(["long"]);
-
-  const rest = await soak(root, { files, minutes: 20 });
-  expect(rest.started).toEqual(["c"]);
-  expect(rest.text).toMatch(/NOT FINISHED: long needs more than --minutes 20\.\n.*npm run soak -- long\n/);
-  expect(rest.text).toContain("Round 1 has ended with 1 of 3 files not finished.");
-
-  const longer = await soak(root, { files, minutes: 40 });
-  expect(longer.started).toEqual(["long"]);
-  expect(longer.text).not.toContain("NOT FINISHED");
-});
-
-test("a file that is longer than the limit does not hold up the next round", async () => {
-  const root = madeUpProject();
-  const plan = { files: { long: 36 }, minutes: 20 };
-  await soak(root, plan);
-  expect((await soak(root, plan)).text).toContain("round 2");
-});
-
-test("an interrupted file runs again, and is not taken for too long", async () => {
-  const root = madeUpProject();
-  const plan = { files: { a: 1, b: 1 }, minutes: 20 };
-  expect((await soak(root, { ...plan, interruptedIn: "a" })).started).toEqual(["a"]);
-  expect((await soak(root, plan)).started).toEqual(["a", "b"]);
+test("without a limit each file runs to its end, and no file begins after an interruption", async () => {
+  const files = { a: 600, b: 1, c: 1 };
+  expect((await soak(madeUpProject(), { files, interruptedIn: "b" })).used).toEqual([600, 1]);
 });
 
 test("a failure keeps later soaks red, and its file keeps its seed, until it passes with that seed", async () => {
   const root = madeUpProject();
-  const plan = { files: { a: 10, b: 10, c: 10 }, minutes: 20 };
-  const failed = await soak(root, { ...plan, fails: "a" });
+  const files = { a: 10, b: 10 };
+  const failed = await soak(root, { files, fails: "a" });
   const repeat = `repeat: ${SEED_VARIABLE}=${failed.seeds["a"]} npm run soak -- a`;
   expect(failed).toMatchObject({ started: ["a", "b"], isGreen: false });
   expect(failed.text).toContain("1 is not 2");
   expect(failed.text).toContain(repeat);
 
-  const later = await soak(root, plan);
-  expect(later).toMatchObject({ started: ["c"], isGreen: false });
-  expect(later.text).toContain(repeat);
+  const tooShort = await soak(root, { files, minutes: 2 });
+  expect(tooShort.isGreen).toBe(false);
+  expect(tooShort.text).toContain(repeat);
 
   const otherSeed = { paths: ["a"], variables: { [SEED_VARIABLE]: "-1" } };
   expect((await soak(root, { files: { a: 1 }, choice: otherSeed })).isGreen).toBe(false);
   expect((await soak(root, { files: { a: 1 }, choice: { paths: ["a"], testName: "other" } })).isGreen).toBe(false);
   expect((await soak(root, { files: { b: 1 }, choice: { paths: ["b"] } })).isGreen).toBe(true);
-  expect(await soak(root, plan)).toMatchObject({ seeds: { a: failed.seeds["a"] }, isGreen: true });
-});
-
-test("a soak of one part or at another size leaves the round's place alone", async () => {
-  const root = madeUpProject();
-  const plan = { files: { a: 20, b: 20 }, minutes: 20 };
-  await soak(root, plan);
-  await soak(root, { files: { b: 1 }, choice: { paths: ["b"] } });
-  const larger = await soak(root, { ...plan, choice: { variables: { TRADESWARM_SOAK_SEEDS: "100" } } });
-  expect(larger.started).toEqual(["a"]);
-  expect((await soak(root, plan)).started).toEqual(["b"]);
-});
-
-test("a round takes in files that were added meanwhile, and does not wait for deleted ones", async () => {
-  const root = madeUpProject();
-  await soak(root, { files: { b: 20, c: 20 }, minutes: 20 });
-  const changed = await soak(root, { files: { a: 1, b: 1 } });
-  expect(changed.started).toEqual(["a"]);
-  expect(changed.text).toContain("Round 1 is done.");
+  expect(await soak(root, { files })).toMatchObject({ seeds: { a: failed.seeds["a"] }, isGreen: true });
 });
 
 test("a name that no test has is an error", async () => {
@@ -149,7 +94,7 @@ test("a name that no test has is an error", async () => {
   await expect(soak(madeUpProject(), plan)).rejects.toThrow('matches "nothing"');
 });
 
-test.each(["", '{"rounds":', "null", '{"rounds":{},"failures":[1]}'])("the state %j is refused", async (text) => {
+test.each(["", '{"failures":', "null", '{"failures":[1]}'])("the state %j is refused", async (text) => {
   const root = madeUpProject({ ".soak/state.json": text });
   await expect(soak(root, { files: { a: 1 } })).rejects.toThrow(/state\.json is damaged.*--restart/);
 });

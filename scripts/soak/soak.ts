@@ -4,9 +4,9 @@ import type { Choice } from "./choice.ts";
 import { commandOf, SEED_VARIABLE } from "./choice.ts";
 import type { FileRun, Outcome } from "./run-file.ts";
 import { SoakError } from "./soak-error.ts";
-import type { Failure, Round } from "./state.ts";
+import type { Failure } from "./state.ts";
 import { changeState, readState } from "./state.ts";
-import { failureLines, outcomeLines, roundLines } from "./summary.ts";
+import { failureLines, outcomeLines, totalLine } from "./summary.ts";
 
 export interface Soak {
   readonly root: string;
@@ -14,77 +14,51 @@ export interface Soak {
   readonly files: readonly string[];
   /** Infinity if there is no limit. */
   readonly minutes: number;
-  /** Aborts when the minutes are over. */
-  readonly timeUp: AbortSignal;
   /** Aborts at Ctrl-C and its like. */
   readonly interruption: AbortSignal;
   readonly runFile: (run: FileRun) => Promise<Outcome>;
   readonly print: (line: string) => void;
 }
 
+const SECONDS_PER_MINUTE = 60;
+
 /**
- * Runs the files that the round has left, one by one, and notes each result at once.
- *
- * The file that is running when the time is up is stopped, and the next soak begins with it. If it was this soak's first
- * file, it has had all the minutes: the round goes on without it unless a soak has more, and every summary names it.
+ * Runs the files one by one, with new seeds, and notes each failure at once. Each file gets an equal slice of the time that
+ * is left, so a file that ends early leaves more to the later ones.
  *
  * @returns whether none of the chosen files has a failure, from this soak or an earlier one
  * @throws {SoakError} if the state is damaged, or if no test has the chosen name
  */
 export async function runSoak(soak: Soak): Promise<boolean> {
   const { root, choice, files, print } = soak;
-  let round = roundToRun(soak);
-  const due = filesLeft(soak, round);
-  print(`Soak, round ${round.number}: ${due.length} of ${files.length} files to run.`);
-
-  let withoutMatch = 0;
-  for (const [index, file] of due.entries()) {
-    const isFirst = index === 0;
-    if (soak.interruption.aborted || (soak.timeUp.aborted && !isFirst)) break;
-    print(`[${files.length - due.length + index + 1}/${files.length}] ${file}`);
-    const outcome = await runAndNoteFailure(soak, file);
-    if (outcome.kind === "passed" && outcome.passed === 0) withoutMatch += 1;
-    if (outcome.kind !== "stopped") round = withEnded(round, file);
-    else if (isFirst && !soak.interruption.aborted) round = withTooLong(round, file, soak.minutes);
-    changeState(root, (state) => ({ ...state, rounds: { ...state.rounds, [commandOf(choice)]: round } }));
+  const outcomes: Outcome[] = [];
+  let secondsLeft = soak.minutes * SECONDS_PER_MINUTE;
+  for (const [index, file] of files.entries()) {
+    if (soak.interruption.aborted) break;
+    const seed = seedFor(soak, file);
+    print(`[${index + 1}/${files.length}] ${file}`);
+    const secondsMax = Math.max(0, secondsLeft) / (files.length - index);
+    const outcome = await runAndNoteFailure(soak, { file, seed, secondsMax });
+    secondsLeft -= outcome.seconds;
+    outcomes.push(outcome);
     for (const line of outcomeLines(outcome)) print(line);
   }
-  if (choice.testName !== undefined && withoutMatch === files.length) {
+  if (choice.testName !== undefined && outcomes.every((each) => each.kind === "passed" && each.passed === 0))
     throw new SoakError(`No test that ran has a name that matches "${choice.testName}".`);
-  }
 
   const failures = readState(root).failures.filter(({ file }) => files.includes(file));
-  const summary = roundLines({ choice, files, round, left: filesLeft(soak, round).length });
-  for (const line of ["", ...failureLines(failures), ...summary]) print(line);
+  for (const line of ["", ...failureLines(failures), totalLine(outcomes, files.length)]) print(line);
   return failures.length === 0;
 }
 
-function roundToRun(soak: Soak): Round {
-  const last: Round | undefined = readState(soak.root).rounds[commandOf(soak.choice)];
-  if (last !== undefined && filesLeft(soak, last).length > 0) return last;
-  return { number: (last?.number ?? 0) + 1, ended: [], tooLong: {} };
-}
-
-function filesLeft({ files, minutes }: Soak, round: Round): string[] {
-  return files.filter((file) => !round.ended.includes(file) && minutes > (round.tooLong[file] ?? 0));
-}
-
-function withEnded(round: Round, file: string): Round {
-  const tooLong = Object.fromEntries(Object.entries(round.tooLong).filter(([other]) => other !== file));
-  return { ...round, ended: [...round.ended, file], tooLong };
-}
-
-function withTooLong(round: Round, file: string, minutes: number): Round {
-  return { ...round, tooLong: { ...round.tooLong, [file]: minutes } };
-}
-
 /** A failure is forgotten only when its own command passes, since a pass with other seeds says nothing about it. */
-async function runAndNoteFailure(soak: Soak, file: string): Promise<Outcome> {
-  const { root, choice } = soak;
-  const seed = seedFor(soak, file);
+async function runAndNoteFailure(
+  { root, choice, interruption, runFile }: Soak,
+  { file, seed, secondsMax }: { readonly file: string; readonly seed: number; readonly secondsMax: number },
+): Promise<Outcome> {
   const alone = choiceOfFile(choice, file, seed);
-  const signal = AbortSignal.any([soak.timeUp, soak.interruption]);
-  const outcome = await soak.runFile({ root, file, testName: alone.testName, variables: alone.variables, signal });
+  const { testName, variables } = alone;
+  const outcome = await runFile({ root, file, testName, variables, secondsMax, signal: interruption });
   if (outcome.kind === "stopped") return outcome;
 
   const command = commandOf(alone);
@@ -92,7 +66,7 @@ async function runAndNoteFailure(soak: Soak, file: string): Promise<Outcome> {
     outcome.kind === "failed" ? [{ file, seed, command, test: outcome.test, log: outcome.log }] : [];
   changeState(root, (state) => {
     const others = state.failures.filter((failure) => failure.command !== command);
-    return { ...state, failures: [...others, ...found] };
+    return { failures: [...others, ...found] };
   });
   return outcome;
 }

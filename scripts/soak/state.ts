@@ -9,14 +9,6 @@ import { SoakError } from "./soak-error.ts";
 export const SOAK_FOLDER = ".soak";
 const STATE_FILE = `${SOAK_FOLDER}/state.json`;
 
-const ROUND = z.strictObject({
-  number: z.int().positive(),
-  /** The files that have passed or failed. */
-  ended: z.array(z.string()),
-  /** The files that had all of a run's minutes and did not end, with those minutes. */
-  tooLong: z.record(z.string(), z.number().positive()),
-});
-
 const FAILURE = z.strictObject({
   file: z.string(),
   seed: z.int(),
@@ -27,20 +19,15 @@ const FAILURE = z.strictObject({
   log: z.string(),
 });
 
-const STATE = z.strictObject({
-  /** By the command that chooses the files and their sizes, so that a run of one part leaves the others' place alone. */
-  rounds: z.record(z.string(), ROUND),
-  failures: z.array(FAILURE),
-});
+const STATE = z.object({ failures: z.array(FAILURE) });
 
-export type Round = z.infer<typeof ROUND>;
 export type Failure = z.infer<typeof FAILURE>;
 export type SoakState = z.infer<typeof STATE>;
 
 /** @throws {SoakError} if the file is damaged. It is left as it is. */
 export function readState(root: string): SoakState {
   const path = join(root, STATE_FILE);
-  if (!existsSync(path)) return { rounds: {}, failures: [] };
+  if (!existsSync(path)) return { failures: [] };
   try {
     return STATE.parse(JSON.parse(readFileSync(path, "utf8")));
   } catch {

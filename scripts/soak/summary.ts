@@ -1,15 +1,5 @@
-import type { Choice } from "./choice.ts";
-import { commandOf } from "./choice.ts";
 import type { Outcome } from "./run-file.ts";
-import type { Failure, Round } from "./state.ts";
-
-export interface Progress {
-  readonly choice: Choice;
-  readonly files: readonly string[];
-  readonly round: Round;
-  /** How many files the round has still to run. */
-  readonly left: number;
-}
+import type { Failure } from "./state.ts";
 
 /** What is printed below a file's name once it has run. */
 export function outcomeLines(outcome: Outcome): string[] {
@@ -29,17 +19,8 @@ export function failureLines(failures: readonly Failure[]): string[] {
   ]);
 }
 
-export function roundLines({ choice, files, round, left }: Progress): string[] {
-  const tooLong = files.filter((file) => file in round.tooLong);
-  const warnings = tooLong.flatMap((file) => [
-    `NOT FINISHED: ${file} needs more than --minutes ${round.tooLong[file]}.`,
-    `    run it without a limit: ${commandOf({ ...choice, paths: [file] })}`,
-  ]);
-  const end =
-    tooLong.length === 0 ? "is done" : `has ended with ${tooLong.length} of ${files.length} files not finished`;
-  const place =
-    left === 0
-      ? `Round ${round.number} ${end}. The same command begins a new one.`
-      : `Round ${round.number} has ${left} of ${files.length} files left. The same command goes on there.`;
-  return [...warnings, place];
+/** @param files how many were chosen */
+export function totalLine(outcomes: readonly Outcome[], files: number): string {
+  const count = (kind: Outcome["kind"]): number => outcomes.filter((outcome) => outcome.kind === kind).length;
+  return `Of ${files} files, ${count("passed")} passed, ${count("failed")} failed, and ${count("stopped")} were stopped before their end without a failure.`;
 }
