@@ -112,8 +112,8 @@ function* orderBlocks({ path: { portfolio, execution, givenUp } }: Desk, nowNs: 
       args: [String(stray.number), "--agent", "NAME"],
     });
   const unknown = execution.orders.unfinished.find(({ status, plan }) => {
-    const { keyRefusal, isAwaited } = execution.health[markets[plan.market].venue];
-    return status === "unknown" && keyRefusal === undefined && !isAwaited;
+    const { keyRefusal, state } = execution.health[markets[plan.market].venue];
+    return status === "unknown" && keyRefusal === undefined && state.account !== "awaited";
   });
   if (unknown !== undefined) yield blockOf("orderUnknown", `order ${unknown.clientOrderId}`);
   const awaited = givenUp.awaitedEntries(nowNs).at(0);
@@ -121,7 +121,7 @@ function* orderBlocks({ path: { portfolio, execution, givenUp } }: Desk, nowNs: 
 }
 
 function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
-  const { listing, health, isReconciling } = desk.path.risk.desk;
+  const { listing, health } = desk.path.risk.desk;
   const subject = listing.venues[venue];
   const markets = listing.markets.filter((market) => market.venue === venue);
   const blocks = markets.flatMap((market) => marketBlock(desk, market, nowNs) ?? []);
@@ -137,7 +137,7 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
     ...(fault !== undefined && { cause: FILE_FAILS }),
   };
   if (!health[venue].isAnswering(nowNs)) return [down, ...blocks.filter(({ name }) => name !== "noPrices")];
-  return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;
+  return !health[venue].isReconciled ? [blockOf("reconciling", subject), ...blocks] : blocks;
 }
 
 function marketBlock(

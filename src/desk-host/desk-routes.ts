@@ -36,7 +36,7 @@ export class DeskRoutes {
       const { venue } = options.listing.markets[market];
       const health = execution.health[venue];
       const reference = risk.desk.references[market];
-      if (!health.isAnswering(nowNs()) || reference.isHalted || risk.desk.isReconciling[venue]) return [];
+      if (!health.isAnswering(nowNs()) || reference.isHalted || !risk.desk.health[venue].isReconciled) return [];
       const quote = feed.lastQuote(market);
       const { makerMillionths, takerMillionths } = options.shadow.fees[venue];
       const lateMillionths = latencyMillionths(reference.volatilityMillionths ?? 0, health.latencyNs);

@@ -363,7 +363,7 @@ export class Desk {
   /** Whether the exchange has yet to tell of its account, or of an agent's order. */
   #isInDoubt({ agent, market }: { readonly agent: number; readonly market: number }): boolean {
     const { risk, execution } = this.path;
-    if (risk.desk.isReconciling[risk.desk.listing.markets[market].venue]) return true;
+    if (!risk.desk.health[risk.desk.listing.markets[market].venue].isReconciled) return true;
     return execution.orders.unfinished.some((order) => order.plan.agent === agent && !isSettled(order));
   }
 

@@ -178,8 +178,8 @@ test("a stranger's transfer is a deposit that a reorganisation may undo, and a l
   await eventually(() => expect(cash()).toBe(before + 10_000n));
   await chain.reorganise(1);
   await eventually(() => expect(cash()).toBe(before));
-  expect([portfolio.positions[0].lots, desk.isReconciling[0]]).toEqual([0, false]);
+  expect([portfolio.positions[0].lots, !desk.health[0].isReconciled]).toEqual([0, false]);
   await chain.execute(testTokenCall(USDC.address, "transfer", [RECEIVER, 10_000n]), OWNER);
-  await eventually(() => expect(desk.isReconciling[0]).toBe(true));
+  await eventually(() => expect(!desk.health[0].isReconciled).toBe(true));
   expect(desk.equity.drawdown(desk.scopes.portfolio.number)).toBeCloseTo(0);
 });

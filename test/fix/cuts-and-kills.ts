@@ -5,6 +5,7 @@ import { summarizeDesk } from "../../src/results/summary/desk-summary.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import type { StartAcceptor } from "./quickfix-acceptor.ts";
 import { deskAtBroker } from "./scripted-broker.ts";
+import { hasSession } from "../../src/desk/model/venue-state.ts";
 
 /** Cuts a trading desk's wire at random bytes, and kills the desk with every third cut. QuickFIX's store is the judge. */
 export async function cutsAndKills(
@@ -19,7 +20,7 @@ export async function cutsAndKills(
   const trade = (): void => {
     for (const order of broker.open) if (random.uniform() < 0.3) broker.fill(order, 1);
     const [away, qtyLots] = [random.integer(0, 8), random.integer(1, 4)];
-    if (rig.wanted.length > 0 || !rig.desk.path.risk.desk.health[0].isUp) return;
+    if (rig.wanted.length > 0 || !hasSession(rig.desk.path.risk.desk.health[0].state)) return;
     if (away === 0) rig.wanted.push("cancelAll");
     else
       rig.wanted.push(

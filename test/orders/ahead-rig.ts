@@ -121,7 +121,7 @@ export class FailingMachine extends SimulatedJournal {
           flaws.push(`agent ${agent} has ${positions[market].lots} lots in market ${market}, and has traded ${lots}`);
       }
     }
-    if (desk.path.risk.desk.isReconciling.includes(true)) flaws.push("entries are blocked");
+    if (desk.path.risk.desk.health.some(({ isReconciled }) => !isReconciled)) flaws.push("entries are blocked");
     if (this.#rig.standbyHash() !== desk.memory.hash()) flaws.push("a standby has another state");
     return flaws;
   }

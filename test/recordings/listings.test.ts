@@ -141,7 +141,7 @@ function failuresOf(filters: readonly InstrumentFilters[], lowestTicks: number):
     limits,
   } = vacantDesk(scenario, { name: "alpha", journal: new RunDeskJournal() });
   limits.change(options.limits, { by: "test", atNs: 0 });
-  risk.desk.isReconciling[0] = false;
+  risk.desk.health[0].on("accountAgreed");
   return options.listing.markets.flatMap(({ number: market, listed }) => {
     const { symbol, quote, tick, lot, qtyLotsMin } = listed.instrument;
     return [lowestTicks, 1e5, 1e8].flatMap((limitTicks) => {

@@ -155,7 +155,7 @@ test.each([
   world.ledger.deposit(desk.accounts[0], usd, 1_000);
   world.kernel.run(2 * NS_PER_MINUTE);
   expect(desk.record.halts > 0).toBe(halts);
-  expect(desk.path.risk.desk.isReconciling).toEqual([halts]);
+  expect(desk.path.risk.desk.health.map(({ state }) => state.account)).toEqual([halts ? "reconciling" : "reconciled"]);
   expect(summarizeDesk(desk).alerts.map(({ alert }) => alert)).toEqual(halts ? ["reconciliationHalted"] : []);
 });
 

@@ -219,10 +219,10 @@ test.each([
 
 test("a close waits for an account that is being reconciled, so that its orders are not denied", () => {
   const rig = new CandleDesk(noting({ 1: (agent) => agent.target({ A: 0.5 }) }), PRICES).start().runTo(1);
-  const { isReconciling } = rig.desk.path.risk.desk;
-  isReconciling[0] = true;
+  const { health } = rig.desk.path.risk.desk;
+  health[0].on("accountDoubted");
   rig.runTo(1.3);
-  isReconciling[0] = false;
+  health[0].on("accountAgreed");
   expect(rig.runTo(2).trades[0]).toEqual(["1: buy 485"]);
 });
 
@@ -231,7 +231,7 @@ test("after a restart with a balance that nothing explains, it still closes its 
   const rig = new CandleDesk(agent, PRICES).start().runTo(1.5).crash();
   rig.accounts[0].quoteUnits = Math.round(1.1 * rig.accounts[0].quoteUnits);
   expect(rig.start().runTo().trades[0]).toEqual(["1: buy 485", "4: sell 485"]);
-  expect(rig.desk.path.risk.desk.isReconciling).toEqual([true]);
+  expect(rig.desk.path.risk.desk.health.map(({ state }) => state.account)).toEqual(["reconciling"]);
 });
 
 test.each(["crash", "end"] as const)("%s: a large order and a stop that stands alone go on under their tags", (how) => {
@@ -300,8 +300,10 @@ test.each([
   const rig = new CandleDesk(rotation, { closes: { A: flat, B: flat }, past: 2 }, { desk: "reconcileEvery: 1h" });
   const { observers, path } = rig.start().runTo(2).desk;
   // As when the process stalls between the two.
-  observers.add({ onFill: ({ market }) => void (path.risk.desk.isReconciling[0] = market === 0) });
+  observers.add({
+    onFill: ({ market }) => path.risk.desk.health[0].on(market === 0 ? "accountDoubted" : "accountAgreed"),
+  });
   rig.runTo(2.2 + bars);
-  path.risk.desk.isReconciling[0] = false;
+  path.risk.desk.health[0].on("accountAgreed");
   expect(rig.runTo().trades[1]).toEqual(trades);
 });

@@ -94,7 +94,7 @@ export class BarRisk {
     const dayEndNs = (DAY_MS - (originMs % DAY_MS)) * 1e6;
     const own = openRiskDesk({ dayEndNs, listing, roster, reportingAsset: listing.assets.indexOf(currency) });
     const desk = sibling === undefined ? own : { ...own, rates: sibling.desk.rates };
-    desk.isReconciling[0] = false;
+    desk.health[0].on("accountAgreed");
     this.#limits = desk.scopes.portfolio.limits = parseLimits(limits, instrument);
     const ofInstrument = parseLimits(instrumentLimits, instrument);
     for (const scope of desk.scopes.of(0, AGENT)) if (scope.kind === "instrument") scope.limits = ofInstrument;

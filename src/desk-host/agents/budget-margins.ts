@@ -81,9 +81,9 @@ export class BudgetMargins implements DeskObserver {
 
   /** Until its account has been compared, a stop may have closed a position unseen, or a share may have split. */
   #isKnown({ risk }: OrderPath, { market }: Holder): boolean {
-    const { listing, isReconciling, arePositionsKnown } = risk.desk;
+    const { listing, health, arePositionsKnown } = risk.desk;
     const { venue } = listing.markets[market];
-    return (!isReconciling[venue] || arePositionsKnown[venue]) && !mayHaveSplit(risk.desk, market);
+    return (health[venue].isReconciled || arePositionsKnown[venue]) && !mayHaveSplit(risk.desk, market);
   }
 
   #lookAt(path: OrderPath, holders: readonly Holder[], worthUnits: Units): void {

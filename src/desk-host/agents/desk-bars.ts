@@ -173,17 +173,17 @@ export class DeskBars implements BarFeedHost, DeskObserver {
 
   isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean {
     const { path, equity, options, nowNs } = this.#desk;
-    const { isReconciling, references, listing, rules, health } = path.risk.desk;
+    const { references, listing, rules, health } = path.risk.desk;
     return (
       !equity.isOpen ||
       this.#desk.passingHalts.isRecovering ||
       listing.markets.some(({ number, venue, terms }) => {
         const startNs = terms?.sessionStartNs(nowNs()) ?? -Infinity;
         if (!markets.has(options.markets[number]) || startNs > nowNs()) return false;
-        if (rules[number]?.haltedAs !== undefined || health[venue].isAwaited) return false;
+        if (rules[number]?.haltedAs !== undefined || health[venue].state.account === "awaited") return false;
         const { isDegraded, isHalted, updatedNs } = references[number];
         const isOpening = startNs > -Infinity && (isHalted || updatedNs < startNs);
-        return isReconciling[venue] || isDegraded || isOpening;
+        return !health[venue].isReconciled || isDegraded || isOpening;
       })
     );
   }
@@ -196,7 +196,7 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   isAwaited(market: Market): boolean {
     const { path, options } = this.#desk;
     const { listing, health } = path.risk.desk;
-    return health[listing.markets[options.markets.indexOf(market)].venue].isAwaited;
+    return health[listing.markets[options.markets.indexOf(market)].venue].state.account === "awaited";
   }
 
   awaitsPast(agent: number): boolean {

@@ -48,13 +48,13 @@ export class DeskHolds implements DurableStage {
    */
   give(agent: number, own: readonly Market[]): boolean {
     const { options, path, record } = this.#desk;
-    const { references, isReconciling, listing } = path.risk.desk;
+    const { references, health, listing } = path.risk.desk;
     for (const { market: number, qty } of options.holds ?? []) {
       const market = options.markets[number];
       const { base } = market.instrument;
       if (this.#given.has(base) || !own.includes(market)) continue;
       const priceTicks = Math.round(midHalfTicks(references[number]) / 2);
-      if (priceTicks === 0 || references[number].isDegraded || isReconciling[listing.markets[number].venue])
+      if (priceTicks === 0 || references[number].isDegraded || !health[listing.markets[number].venue].isReconciled)
         return false;
       const gift = { market: number, buyer: agent, qtyLots: lotsOf(market, qty), priceTicks };
       const problem = this.#problemOf(gift);

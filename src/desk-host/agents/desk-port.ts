@@ -319,8 +319,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
         );
       });
       // A balance in doubt must not keep it from closing its positions.
-      const arePositionsKnown = risk.desk.isReconciling.every(
-        (is, venue) => !is || risk.desk.arePositionsKnown[venue] || risk.desk.health[venue].isAwaited,
+      const arePositionsKnown = risk.desk.health.every(
+        ({ state }, venue) => state.account !== "reconciling" || risk.desk.arePositionsKnown[venue],
       );
       const isReached = reached.length > 0 || markets.length === 0;
       const isKnown = account.isOpen && arePositionsKnown && isReached && !isInDoubt && !this.isEnding;
@@ -357,14 +357,14 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   mayTrade(market: Market, purpose: "exit" | "other"): boolean {
-    const { scopes, trading, holdsCloses, isReconciling, arePositionsKnown, listing } = this.#parts.desk.path.risk.desk;
+    const { scopes, trading, holdsCloses, health, arePositionsKnown, listing } = this.#parts.desk.path.risk.desk;
     const { number: at, venue } = listing.markets[this.markets.indexOf(market)];
     const isExit = purpose === "exit";
     if (!isExit && this.isSuspended(market)) return false;
     const isHalted = scopes
       .of(at, this.#agent)
       .some(({ number }) => trading[number] === "halted" && (!isExit || holdsCloses[number]));
-    return !isHalted && (!isReconciling[venue] || (isExit && arePositionsKnown[venue])) && this.#hasPrices(market);
+    return !isHalted && (health[venue].isReconciled || (isExit && arePositionsKnown[venue])) && this.#hasPrices(market);
   }
 
   isStopping(market: Market, side: SideName): boolean {

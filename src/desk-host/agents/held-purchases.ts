@@ -161,9 +161,9 @@ export class HeldPurchases {
   #awaitsAccount(): boolean {
     let isInDoubt = false;
     for (const { agent, market, request } of [...this.#held.values()].flat()) {
-      const { rules, isReconciling, listing, exposure } = this.#riskOf(agent);
+      const { rules, health, listing, exposure } = this.#riskOf(agent);
       if (exposure.closable(agent, market, request.side) > 0) return false;
-      isInDoubt ||= rules[market] !== undefined && isReconciling[listing.markets[market].venue];
+      isInDoubt ||= rules[market] !== undefined && !health[listing.markets[market].venue].isReconciled;
     }
     return isInDoubt && !this.#meetsKill();
   }

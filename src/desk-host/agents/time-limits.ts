@@ -30,10 +30,10 @@ export class TimeLimits implements DeskObserver {
     const { options, strategies, isOutForGood } = this.#desk;
     for (const agent of options.roster.agents.keys()) {
       if (!isOutForGood(agent)) continue;
-      const { exposure, isReconciling, listing } = strategies.pathOf(agent).risk.desk;
+      const { exposure, health, listing } = strategies.pathOf(agent).risk.desk;
       for (const { number: market, venue } of listing.markets) {
         // Until the account has been compared, a stop may have closed the position unseen.
-        if (exposure.held(agent, market) === 0 || isReconciling[venue]) continue;
+        if (exposure.held(agent, market) === 0 || !health[venue].isReconciled) continue;
         const ageMs = this.#ageMs(agent, market, nowNs);
         if (ageMs !== undefined) reports.serve(() => waiting.of(agent).plans.age({ agent, market }, ageMs));
       }

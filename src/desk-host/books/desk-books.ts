@@ -174,11 +174,11 @@ export class DeskBooks implements DeskObserver {
 
   #allowance(holder: Holder): number {
     const { strategies, nowNs, isJournalBehind } = this.#desk;
-    const { scopes, rates, isReconciling, listing } = strategies.pathOf(holder.agent).risk.desk;
+    const { scopes, rates, health, listing } = strategies.pathOf(holder.agent).risk.desk;
     // A quote that had to wait for the disk would be stale when it left.
     if (isJournalBehind()) return 0;
     // Doubt about a balance mostly passes in a moment, so the quotes that rest keep their places.
-    if (isReconciling[listing.markets[holder.market].venue]) return 0;
+    if (!health[listing.markets[holder.market].venue].isReconciled) return 0;
     let allowance = this.#paceAt(holder.market).allowance(this.#ladderOf(holder), nowNs());
     for (const { number, limits } of scopes.of(holder.market, holder.agent))
       if (limits.ordersPerSecondMax !== undefined)

@@ -183,7 +183,7 @@ export class DeskCapital implements DurableStage {
     const isStopped = desk.scopes.all.some(
       ({ kind, number }) => (kind === "portfolio" || kind === "swarm") && desk.trading[number] !== "active",
     );
-    const isInDoubt = desk.isReconciling.some((is, venue) => is && !desk.health[venue].isAwaited);
+    const isInDoubt = desk.health.some(({ state }) => state.account === "reconciling");
     if (!equity.isOpen || isStopped || isInDoubt) return undefined;
     const standings = cashOfStrategies(desk).map((cash, member) => ({
       ...cash,

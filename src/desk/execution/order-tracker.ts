@@ -118,8 +118,8 @@ export class OrderTracker {
     const { host, policy, health } = this.#options;
     // An exchange that has not joined the desk has an alert of its own, so its queries count from when it joins.
     // Nor can an order's fills be learned during the search for lost orders.
-    const { isAwaited, awaitsLostOrders } = health[this.venueOf(order)];
-    order.queries = isAwaited || awaitsLostOrders ? 1 : order.queries + 1;
+    const { state, awaitsLostOrders } = health[this.venueOf(order)];
+    order.queries = state.account === "awaited" || awaitsLostOrders ? 1 : order.queries + 1;
     order.query = 0;
     if (order.queries === policy.queriesUntilAlarm) {
       host.alarm({ kind: "orderUnknown", order: order.plan.number, queries: order.queries });

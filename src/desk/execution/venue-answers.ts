@@ -36,7 +36,7 @@ export class VenueAnswers {
 
   onEvent(venue: number, event: VenueOrderEvent): void {
     const { host, orders, health, tracker } = this.#options;
-    health[venue].isSilent = false;
+    health[venue].on("answered");
     const order = orders.of(event.clientOrderId);
     if (event.kind === "filled") {
       this.bookFill(event.fill);

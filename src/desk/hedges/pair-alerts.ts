@@ -79,11 +79,11 @@ export class PairAlerts implements DeskObserver {
  * of isolated margin, and the point where the account's equity meets the margin if all of its contracts move alike.
  */
 function moveToLiquidation(desk: RiskDesk, market: number): number {
-  const { listing, rules, exposure, scopes, isReconciling, liquidationTicks } = desk;
+  const { listing, rules, exposure, scopes, health, liquidationTicks } = desk;
   const { venue, listed } = listing.markets[market];
   const direction = Math.sign(exposure.held(scopes.portfolio.row, market));
   const priceTicks = lastTouchTicks(desk, market, Side.buy);
-  if (rules[market]?.kind !== "contract" || isReconciling[venue] || direction === 0 || priceTicks === 0)
+  if (rules[market]?.kind !== "contract" || !health[venue].isReconciled || direction === 0 || priceTicks === 0)
     return Infinity;
 
   let valueUnits = 0;

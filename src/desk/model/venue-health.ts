@@ -1,5 +1,6 @@
 import { NS_PER_SECOND, type Nanos } from "../../core/units.ts";
 import type { VenueRefusal } from "./venue-port.ts";
+import { FIRST_VENUE_STATE, hasSession, stateAfter, type VenueChange, type VenueState } from "./venue-state.ts";
 
 /** Over so many orders a venue's latency is averaged. */
 const LATENCIES = 8;
@@ -29,11 +30,6 @@ export function areEntriesBarred(venues: readonly VenueHealth[]): boolean {
 
 /** Whether a venue is on the route of new orders: its session is up, it answers, and has not failed too often in a row. */
 export class VenueHealth {
-  isUp = true;
-  /** Whether it has been silent since it left a request unanswered. */
-  isSilent = false;
-  /** Whether the desk has started without its account, and has not had it since. Its last known positions and prices count meanwhile. */
-  isAwaited = false;
   /** Whether its account must wait for the search for orders that a power cut may have taken from the journal. */
   awaitsLostOrders = false;
   /** How long it takes of late until an order is acknowledged; 0 before the first was. */
@@ -49,26 +45,45 @@ export class VenueHealth {
   objection: string | undefined = undefined;
   /** The exchange's words for the last refusal among its failures in a row. */
   lastWords: string | undefined = undefined;
+  #state = FIRST_VENUE_STATE;
   #failures = 0;
   #excludedUntilNs: Nanos = -Infinity;
 
+  get state(): VenueState {
+    return this.#state;
+  }
+
+  get isReconciled(): boolean {
+    return this.#state.account === "reconciled";
+  }
+
+  on(change: VenueChange): void {
+    this.#state = stateAfter(this.#state, change);
+  }
+
+  /** Its account has been compared with the books. */
+  onCompared({ isStale, isHalted }: { readonly isStale: boolean; readonly isHalted: boolean }): void {
+    if (isStale) this.on("accountDoubted");
+    else this.on(isHalted ? "accountUnsettled" : "accountAgreed");
+  }
+
   /** Whether new orders may go there. Only an order can show that a key may trade again. */
   isAnswering(nowNs: Nanos): boolean {
-    return this.isOpen(nowNs) && !this.isSilent && this.keyRefusal?.of !== "account";
+    return this.isOpen(nowNs) && this.#state.link === "answering" && this.keyRefusal?.of !== "account";
   }
 
   isOpen(nowNs: Nanos): boolean {
-    return this.isUp && nowNs >= this.#excludedUntilNs;
+    return hasSession(this.#state) && nowNs >= this.#excludedUntilNs;
   }
 
   /** The exchange's last words, while it is off the route for its refusals and is otherwise well. */
   exclusionWords(nowNs: Nanos): string | undefined {
-    return this.isUp && nowNs < this.#excludedUntilNs ? this.lastWords : undefined;
+    return hasSession(this.#state) && nowNs < this.#excludedUntilNs ? this.lastWords : undefined;
   }
 
   /** Whether an order that was sent at that time, and is found canceled now, may have fallen to a dead-man switch. */
   wasCutOff(sentNs: Nanos, nowNs: Nanos): boolean {
-    return !this.isUp || (sentNs < this.backNs && nowNs - this.backNs < CATCH_UP_NS);
+    return !hasSession(this.#state) || (sentNs < this.backNs && nowNs - this.backNs < CATCH_UP_NS);
   }
 
   /** It has accepted an order. @param answeredNs how long that took; undefined if unknown */

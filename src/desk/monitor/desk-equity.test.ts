@@ -55,7 +55,7 @@ function opened(held: Readonly<Record<string, bigint>> = {}): Stage {
   all.portfolio.balances[0].add(assets.indexOf("USD"), 100_000n);
   all.portfolio.balances[1].add(assets.indexOf("EUR"), 50_000n);
   all.quote(EUR_USD, 109, 111);
-  all.desk.isReconciling.fill(false);
+  for (const venue of all.desk.health) venue.on("accountAgreed");
   all.equity.onReconciled();
   return all;
 }
@@ -179,7 +179,7 @@ test("a trading day continues across a restart, and one that began during downti
     desk.equity.restore(number, { equity: 150_000, dayStart, peak: 170_000 });
     desk.equity.valuedNs = 3 * NS_PER_DAY;
     portfolio.balances[0].add(portfolio.listing.assets.indexOf("USD"), 140_000n);
-    desk.isReconciling.fill(false);
+    for (const venue of desk.health) venue.on("accountAgreed");
     quote(EUR_USD, 109, 111);
     quote(ACME_EUR, 10, 12);
     equity.update(restartNs);
@@ -194,7 +194,7 @@ test("after a restart the equity stays as it was until all markets have quoted, 
   const row = desk.scopes.portfolio.number;
   desk.equity.restore(row, { equity: 150_000, dayStart: 160_000, peak: 170_000 });
   portfolio.balances[0].add(portfolio.listing.assets.indexOf("USD"), 140_000n);
-  desk.isReconciling.fill(false);
+  for (const venue of desk.health) venue.on("accountAgreed");
   quote(EUR_USD, 109, 111);
   equity.onReconciled();
   equity.update(0);
@@ -208,7 +208,7 @@ test("a market that stays silent does not keep the equity from being counted for
   const { desk, portfolio, equity, total } = stage();
   desk.equity.restore(desk.scopes.portfolio.number, { equity: 150_000, dayStart: 160_000, peak: 170_000 });
   portfolio.balances[0].add(portfolio.listing.assets.indexOf("USD"), 140_000n);
-  desk.isReconciling.fill(false);
+  for (const venue of desk.health) venue.on("accountAgreed");
   for (let valuation = 1; valuation < VALUATIONS_MISSED_MAX; valuation++) equity.update(0);
   expect(total()).toBe(150_000);
   equity.update(0);
@@ -222,7 +222,7 @@ function restartedAfterLoss(): Stage {
   position.trade(20, 120);
   position.trade(-10, 90);
   all.desk.equity.restore(1, { equity: -300, dayStart: 0, peak: 0 });
-  all.desk.isReconciling.fill(false);
+  for (const venue of all.desk.health) venue.on("accountAgreed");
   return all;
 }
 

@@ -146,7 +146,7 @@ export class DeskMonitor implements DeskObserver {
       name: "reconciliationHalted",
       subject: desk.listing.venues[venue],
       detail: [...new Set(kinds)].join(", "),
-      isOver: () => !desk.isReconciling[venue],
+      isOver: () => desk.health[venue].isReconciled,
     });
   }
 

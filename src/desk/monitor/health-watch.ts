@@ -126,12 +126,18 @@ export class HealthWatch {
       const silenceNs = this.silenceNs(venue, nowNs);
       // A refused key explains the silence, and the network is not to blame.
       if (health.keyRefusal?.of === "account") continue;
-      if (health.isAwaited) {
+      if (health.state.account === "awaited") {
         const detail =
           "the desk has started without it, trades at its other exchanges, and connects to it once it answers";
-        this.#raise({ name: "venueSilent", subject, detail, isOver: () => !health.isAwaited, settleNs: 0 });
+        this.#raise({
+          name: "venueSilent",
+          subject,
+          detail,
+          isOver: () => health.state.account !== "awaited",
+          settleNs: 0,
+        });
       }
-      if (health.isAwaited || silenceNs <= venueSilenceNsMax) continue;
+      if (health.state.account === "awaited" || silenceNs <= venueSilenceNsMax) continue;
       const isOver = (): boolean => this.silenceNs(venue, this.#lookedNs ?? nowNs) <= venueSilenceNsMax;
       const detail = `no answer about the account for ${seconds(silenceNs)}${health.fault === undefined ? "" : `: ${health.fault}`}`;
       this.#raise({ name: "venueSilent", subject, detail, isOver });

@@ -29,14 +29,16 @@ export class TermsWatch {
   tick(nowNs: Nanos): void {
     if (!this.#isNeeded) return;
     const { desk } = this.#path.risk;
-    const { listing, marginCalls, rules, isReconciling, valuation } = desk;
+    const { listing, marginCalls, rules, health, valuation } = desk;
     const held = listing.markets.filter((market) => this.#positionsIn(market).length > 0);
     for (const number of marginCalls) if (!held.includes(listing.markets[number])) marginCalls.delete(number);
     for (const market of held)
       if (market.terms !== undefined && market.terms.endsNs() - nowNs <= NOTICE_NS)
         this.#alert("expiryNear", market, `its positions are closed at ${market.terms.ends}`);
     // A broker counts its own account, whatever the budget is.
-    const contracts = held.filter(({ number, venue }) => rules[number]?.kind === "contract" && !isReconciling[venue]);
+    const contracts = held.filter(
+      ({ number, venue }) => rules[number]?.kind === "contract" && health[venue].isReconciled,
+    );
     for (const markets of Map.groupBy(contracts, ({ venue, listed }) => `${venue} ${listed.quoteAsset}`).values()) {
       // Quotes from before an opening are no prices at which anything could be closed.
       if (markets.every(({ terms }) => nowNs < (terms?.sessionStartNs(nowNs) ?? -Infinity))) continue;

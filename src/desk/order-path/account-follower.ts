@@ -22,6 +22,7 @@ import { coinsBeyond, lostThrough } from "./own-lots.ts";
 import type { SeenAccount } from "./path-memory.ts";
 import { isOfShares, shareChangeOf } from "./share-changes.ts";
 import type { VenueCharges } from "./venue-charges.ts";
+import { hasSession } from "../model/venue-state.ts";
 
 /** An exchange's lists may be this late, so each request for fills overlaps the last. */
 const OVERLAP_NS = 30 * NS_PER_SECOND;
@@ -176,7 +177,8 @@ export class AccountFollower {
     const isHalted = mismatches.some(({ resolution }) => resolution === "halt");
     if (isStale) this.#askNs = host.nowNs;
     else if (this.#suspected.length === 0 || asOfNs - this.#suspectedNs > SEARCH_NS) this.#settle(asOfNs);
-    risk.desk.isReconciling[venue] = isHalted || isStale || !risk.desk.health[venue].isUp;
+    const health = risk.desk.health[venue];
+    health.onCompared({ isStale, isHalted: isHalted || !hasSession(health.state) });
     risk.desk.arePositionsKnown[venue] = true;
     return { venue, mismatches, isStale, isHalted };
   }

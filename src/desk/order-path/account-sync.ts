@@ -138,7 +138,7 @@ export class AccountSync {
   /** Marks a venue's state as unknown until its account is reconciled. */
   doubt(venue: number): void {
     const { risk } = this.#options;
-    risk.desk.isReconciling[venue] = true;
+    risk.desk.health[venue].on("accountDoubted");
     risk.desk.arePositionsKnown[venue] = false;
   }
 
@@ -166,7 +166,7 @@ export class AccountSync {
     const seen = this.seen[venue];
     if (asOfNs <= seen.asOfNs) return;
     seen.asOfNs = asOfNs;
-    risk.desk.health[venue].isSilent = false;
+    risk.desk.health[venue].on("answered");
     for (const { market, liquidationTicks = 0 } of account.positions)
       risk.desk.liquidationTicks[market] = liquidationTicks;
     const follower = this.followers.get(venue);
@@ -213,7 +213,7 @@ export class AccountSync {
     // Fills have come since the venue made its answer, so it says nothing of positions and balances: once more. A fill that
     // it never shows is left to the comparisons that come anyway.
     if (result.isStale && seen.stales <= STALES_MAX) execution.requestAccount(venue);
-    risk.desk.isReconciling[venue] = result.isHalted || result.isStale;
+    risk.desk.health[venue].onCompared(result);
     risk.desk.arePositionsKnown[venue] =
       !result.isStale &&
       result.mismatches.every(

@@ -86,7 +86,7 @@ export class ExitWatch {
     const [name, touch] = [side === Side.buy ? "ask" : "bid", touchTicks(this.#desk, exit)];
     const worstTicks = exitTicks(this.#desk, exit);
     if (worstTicks === undefined && this.#awaitsFirstQuote(exit)) return undefined;
-    const { isAwaited } = this.#desk.health[this.#desk.listing.markets[market].venue];
+    const isAwaited = this.#desk.health[this.#desk.listing.markets[market].venue].state.account === "awaited";
     if (worstTicks === undefined) this.#fail(exit, isAwaited ? "its exchange does not answer" : `there is no ${name}`);
     else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)
       this.#fail(

@@ -66,7 +66,7 @@ test("a manual trade halts the venue until it is claimed", () => {
   expect(rig.path.claim(waiting[0].number, 2)).toBe(true);
   rig.line.runUntil(80 * NS_PER_SECOND);
   expect(portfolio.subAccounts.map(({ positions }) => positions[0].lots)).toEqual([0, 0, 10, 0]);
-  expect(risk.desk.isReconciling).toEqual([false, false]);
+  expect(risk.desk.health.map(({ state }) => state.account)).toEqual(["reconciled", "reconciled"]);
   expect(rig.path.onIntent(intentOf({ expiresNs: Infinity })).kind).toBe("placed");
 });
 
@@ -74,7 +74,7 @@ test("a venue that was silent is back on the route when it reports the account, 
   const rig = new DeskRig(1);
   rig.calmDown();
   rig.line.runUntil(20 * NS_PER_SECOND);
-  rig.path.execution.health[0].isSilent = true;
+  rig.path.execution.health[0].on("requestUnanswered");
   expect(rig.path.onIntent(intentOf({ expiresNs: Infinity }))).toMatchObject({ reason: "venueOut" });
   rig.line.runUntil(40 * NS_PER_SECOND);
   expect(rig.path.onIntent(intentOf({ expiresNs: Infinity })).kind).toBe("placed");

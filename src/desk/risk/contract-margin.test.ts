@@ -45,7 +45,7 @@ function openAccount(kind: MarketRules["kind"], terms?: InstrumentTerms) {
     quote(market, 100);
     desk.rules[market] = { market, kind, stops: "none", ...ANY_SIZE };
   }
-  desk.isReconciling.fill(false);
+  for (const venue of desk.health) venue.on("accountAgreed");
   desk.funds.setHeld(0, quoteAsset, 1_000 * dollar);
   return {
     desk,

@@ -83,26 +83,26 @@ const cases: readonly Case[] = [
   },
   {
     what: "a venue that is being reconciled",
-    before: ({ desk }) => (desk.isReconciling[0] = true),
+    before: ({ desk }) => desk.health[0].on("accountDoubted"),
     expected: "reconciling",
   },
   {
     what: "the way out of a venue where only money does not add up",
     before: (stage) => {
       holding(4)(stage);
-      stage.desk.isReconciling[0] = true;
+      stage.desk.health[0].on("accountDoubted");
       stage.desk.arePositionsKnown[0] = true;
     },
     intent: sell,
     expected: 4,
   },
-  { what: "a venue without a session", before: ({ desk }) => (desk.health[0].isUp = false), expected: "venueOut" },
+  { what: "a venue without a session", before: ({ desk }) => desk.health[0].on("sessionDown"), expected: "venueOut" },
   {
     what: "a venue that answers nothing",
-    before: ({ desk }) => (desk.health[0].isSilent = true),
+    before: ({ desk }) => desk.health[0].on("requestUnanswered"),
     expected: "venueOut",
   },
-  { what: "another venue that is out", before: ({ desk }) => (desk.health[1].isUp = false), expected: 10 },
+  { what: "another venue that is out", before: ({ desk }) => desk.health[1].on("sessionDown"), expected: 10 },
   { what: "a venue that has banned the desk", before: banned, expected: "venueOut" },
   {
     what: "a ban that is over",

@@ -102,8 +102,6 @@ export interface RiskDesk {
   readonly marginCalls: Set<number>;
   /** Whether a column that an agent reads is too old for an entry in a market. Set by whoever gives it its columns. */
   readonly staleData: { blocks: (agent: number, market: number, nowNs: Nanos) => boolean };
-  /** By venue: whether it is being reconciled. */
-  readonly isReconciling: boolean[];
   /** By venue: whether its account, when it was last compared, had the positions, orders and fills that we have. */
   readonly arePositionsKnown: boolean[];
   /** By venue, as the execution finds it. */
@@ -171,7 +169,6 @@ export function openRiskDesk({
     isFlattening: scopes.all.map(() => false),
     marginCalls: new Set(),
     staleData: { blocks: () => false },
-    isReconciling: listing.venues.map(() => true),
     arePositionsKnown: listing.venues.map(() => false),
     health: listing.venues.map(() => new VenueHealth()),
   };

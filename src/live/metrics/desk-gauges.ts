@@ -98,7 +98,7 @@ function readVenues({ name: desk, path, monitor }: Desk, metrics: Metrics, nowNs
   for (const [number, venue] of portfolio.listing.venues.entries()) {
     const labels = { desk, venue };
     metrics.venueOpen.set(labels, Number(execution.health[number].isOpen(nowNs)));
-    metrics.reconciling.set(labels, Number(path.risk.desk.isReconciling[number]));
+    metrics.reconciling.set(labels, Number(!path.risk.desk.health[number].isReconciled));
     metrics.silence.set(labels, monitor.health.silenceNs(number, nowNs) / 1e9);
     metrics.waiting.set(labels, execution.waiting(number));
   }

@@ -192,10 +192,14 @@ export class LiveDesk {
   /** Waits for the next reconciliation, and until the desk may trade. */
   async ready(): Promise<void> {
     const { reconciliations } = summarizeDesk(this.desk);
-    const { references, isReconciling } = this.desk.path.risk.desk;
+    const { references, health } = this.desk.path.risk.desk;
     await eventually(() => {
       expect(summarizeDesk(this.desk).reconciliations).toBeGreaterThan(reconciliations);
-      expect([isReconciling[0], references[0].isDegraded, references[0].bidTicks === 0]).toEqual([false, false, false]);
+      expect([!health[0].isReconciled, references[0].isDegraded, references[0].bidTicks === 0]).toEqual([
+        false,
+        false,
+        false,
+      ]);
     });
   }
 
@@ -206,8 +210,8 @@ export class LiveDesk {
     },
     onTimer: (agent) => {
       agent.setTimer(20 * NS_PER_MILLISECOND);
-      const { references, isReconciling } = this.desk.path.risk.desk;
-      if (isReconciling[0] || references[0].isDegraded) return;
+      const { references, health } = this.desk.path.risk.desk;
+      if (!health[0].isReconciled || references[0].isDegraded) return;
       for (const order of this.wanted.splice(0)) {
         if (order === "cancelAll") agent.cancelAll(market);
         else agent.submit(market, order);

@@ -22,7 +22,7 @@ export function deskFaults(rig: DeskRig): readonly string[] {
 
 function venueFaults({ path, venues }: DeskRig): readonly string[] {
   const faults: string[] = [];
-  const { exposure, isReconciling } = path.risk.desk;
+  const { exposure, health } = path.risk.desk;
   const { total } = rowsOf(path.roster);
   for (const [number, venue] of venues.entries()) {
     const resting = [...venue.orders.values()].filter(({ isDone }) => !isDone).length;
@@ -33,7 +33,7 @@ function venueFaults({ path, venues }: DeskRig): readonly string[] {
       const ours = [path.portfolio.positions[market].lots, exposure.held(total, market)];
       if (ours.some((held) => held !== lots)) faults.push(`market ${market}: ${ours.join(" and ")}, not ${lots} lots`);
     }
-    if (isReconciling[number]) faults.push(`venue ${number} is being reconciled for ever`);
+    if (!health[number].isReconciled) faults.push(`venue ${number} is being reconciled for ever`);
   }
   return faults;
 }

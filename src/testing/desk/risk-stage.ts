@@ -36,7 +36,7 @@ export function riskStage(
   for (const reference of desk.references)
     Object.assign(reference, { bidTicks: BID_TICKS, askTicks: ASK_TICKS, updatedNs: 0 });
   for (const venue of listing.venues.keys()) {
-    desk.isReconciling[venue] = false;
+    desk.health[venue].on("accountAgreed");
     for (const asset of listing.assets.assets.keys()) desk.funds.setCredit(venue, asset, CREDIT);
   }
   const book = new LimitBook(desk.scopes);

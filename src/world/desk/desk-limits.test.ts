@@ -200,7 +200,7 @@ test("a balance mismatch blocks new positions, but stops still close existing on
   world.kernel.run(4 * NS_PER_SECOND);
   world.ledger.deposit(desk.accounts[0], desk.path.portfolio.listing.assets.indexOf("USD"), 1);
   world.kernel.run(20 * NS_PER_SECOND);
-  expect(desk.path.risk.desk.isReconciling).toEqual([true]);
+  expect(desk.path.risk.desk.health.map(({ state }) => state.account)).toEqual(["reconciling"]);
   expect(told.slice(2)).toEqual([
     "2 denied: 0 filled, 0 left at 0, reconciling",
     "1 triggered: 0 filled, 10 left at 0, none",

@@ -13,7 +13,7 @@ export const reconciling: RiskCheck = {
   lotsAllowed(request, desk) {
     const { venue, number } = request.market;
     if (mayHaveSplit(desk, number)) return allow(request, 0, { limit: 0, found: request.lots });
-    if (!desk.isReconciling[venue] && !desk.health[venue].hasUnknownPast) return request.lots;
+    if (desk.health[venue].isReconciled && !desk.health[venue].hasUnknownPast) return request.lots;
     return desk.arePositionsKnown[venue]
       ? allowReducing(request, desk)
       : allow(request, 0, { limit: 0, found: request.lots });
