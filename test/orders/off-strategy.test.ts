@@ -51,7 +51,7 @@ describe.each(["spot", "contract"] as const)("on %s", (kind) => {
       const rig = restart(forTenMinutes().run(240), "off");
       if (source !== "the books")
         for (const trade of rig.desk.path.history.resultsOf(1, 0).trades)
-          Object.assign(trade, { gain: undefined, openedNs: 0 });
+          Object.assign(trade, { record: undefined, openedNs: 0 });
       expect(rig.run(320).held()).toBeGreaterThan(0);
       expect([rig.run(40).held(), rig.rests]).toEqual([0, []]);
     },
