@@ -1,4 +1,4 @@
-// The tables of docs/reference/twin-scores.md: node bench/twin.ts amzn.tsd btcusdt.tsd
+// The figures behind docs/reference/twin-scores.md: node bench/twin.ts amzn.tsd btcusdt.tsd
 import { basename } from "node:path";
 import { discardingJournal } from "../src/kernel/journal-port.ts";
 import { systemClock } from "../src/kernel/system-clock.ts";
