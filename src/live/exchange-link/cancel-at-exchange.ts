@@ -20,11 +20,18 @@ const PATIENCE_MS = 10_000;
 /** Longer than that, so that a venue which answers with errors is reported with them. */
 const SILENCE_MS = 11_000;
 const PAUSE_MS = 250;
+/** A rate limit that counts by the minute is waited out. A ban lasts longer, and is reported. */
+const RATE_LIMIT_MS_MAX = 65_000;
 /** An order may be on its way when the first answer is made. */
 const CLEAR_ANSWERS = 2;
 
 /** A venue holds a request without answering it. */
 class Silence extends Error {}
+
+interface OrdersLeft {
+  readonly resting: number;
+  readonly spared?: SparedOrders;
+}
 
 export interface CancelScope {
   /** How the desk's ids begin. If it is unknown, all orders but stops are canceled. */
@@ -109,14 +116,22 @@ export async function cancelAtExchange(
  * @param isMeant chooses the orders; all if left out
  * @returns how many of them still rest, and how many were spared
  */
-export async function cancelUntilClear(
+export function cancelUntilClear(
   connector: Connector,
   symbols: readonly string[],
   isMeant?: (order: ExchangeOrder) => boolean,
-): Promise<{ readonly resting: number; readonly spared?: SparedOrders }> {
+): Promise<OrdersLeft> {
+  return despiteRateLimit(() => cancelInTime(connector, symbols, isMeant));
+}
+
+async function cancelInTime(
+  connector: Connector,
+  symbols: readonly string[],
+  isMeant?: (order: ExchangeOrder) => boolean,
+): Promise<OrdersLeft> {
   const untilMs = performance.now() + PATIENCE_MS;
   for (let clear = 0; ; await sleep(PAUSE_MS)) {
-    const listing = persistently(async () => {
+    const listing = askUntil(async () => {
       await connector.synchronize();
       if (isMeant === undefined) await askEach(symbols, (symbol) => connector.cancelAll(symbol));
       return openOrdersIn(connector, symbols);
@@ -156,10 +171,23 @@ async function unlessSilent<Answer>(answer: Promise<Answer>): Promise<Answer> {
 }
 
 /** Repeats a request that is safe to repeat, until it is answered or refused, or the time is up. */
-export async function persistently<Answer>(
-  ask: () => Promise<Answer>,
-  untilMs = performance.now() + PATIENCE_MS,
-): Promise<Answer> {
+export function persistently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+  return despiteRateLimit(() => askUntil(ask, performance.now() + PATIENCE_MS));
+}
+
+/** The desk that is being halted, or another program on its address, may have used up the rate limit. */
+async function despiteRateLimit<Answer>(attempt: () => Promise<Answer>): Promise<Answer> {
+  try {
+    return await attempt();
+  } catch (error) {
+    const waitMs = error instanceof ConnectorError && error.outcome === "limited" ? error.retryAfterMs : 0;
+    if (waitMs === 0 || waitMs > RATE_LIMIT_MS_MAX) throw error;
+    await sleep(waitMs);
+    return attempt();
+  }
+}
+
+async function askUntil<Answer>(ask: () => Promise<Answer>, untilMs: number): Promise<Answer> {
   for (; ; await sleep(PAUSE_MS)) {
     try {
       return await ask();
