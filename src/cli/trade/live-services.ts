@@ -23,6 +23,11 @@ export async function loadBus(
     if (bus === undefined || bus.otherwise === "trade") return undefined;
     throw new UserError(`the limits of ${name} need a bus: expected --bus nats://host:port, or TRADESWARM_BUS`);
   }
+  const credentialsFile = process.env["TRADESWARM_BUS_CREDENTIALS"] || undefined;
+  if (credentialsFile !== undefined && /^(?:redis|kafka)/.test(url))
+    throw new UserError(
+      "TRADESWARM_BUS_CREDENTIALS is for NATS. The login for Redis or Kafka goes into its address, as in kafkas://user:password@host",
+    );
   if (/^rediss?:/.test(url)) {
     const redis = redisAddress(url, "--bus");
     const { RedisLink } = await withOptionalPackages(
@@ -32,13 +37,8 @@ export async function loadBus(
     );
     return (options) => new RedisLink(redis, options);
   }
-  const credentialsFile = process.env["TRADESWARM_BUS_CREDENTIALS"] || undefined;
   if (url.startsWith("kafka")) {
     const kafka = kafkaAddress(url);
-    if (credentialsFile !== undefined)
-      throw new UserError(
-        "TRADESWARM_BUS_CREDENTIALS is for NATS. Kafka's login goes into its address: kafkas://user:password@host",
-      );
     const { KafkaLink } = await withOptionalPackages(
       "--bus",
       ["@platformatic/kafka"],
