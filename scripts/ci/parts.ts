@@ -123,7 +123,16 @@ export const PARTS: readonly Part[] = [
   {
     name: "guide",
     tier: "full",
-    own: ["test/guide", "docs/start", "docs/strategies", "docs/backtesting", "docs/ai", "docs/simulation", "docs/live"],
+    own: [
+      "README.md",
+      "test/guide",
+      "docs/start",
+      "docs/strategies",
+      "docs/backtesting",
+      "docs/ai",
+      "docs/simulation",
+      "docs/live",
+    ],
   },
   { name: "tools", tier: "full", own: ["bench", "soak", "scripts/soak", "scripts/lint", "oxlint.config.ts"] },
 
