@@ -3,7 +3,7 @@ import { renderEntryKindTable } from "../src/store/journal/entry-kind.ts";
 import { renderAgentEvents } from "./agent-docs.ts";
 import { renderCities } from "./city-docs.ts";
 import type { GeneratedDoc } from "./generated-doc.ts";
-import { renderCommands, renderExitCodes, renderScenario } from "./command-docs.ts";
+import { renderCommands, renderExitCodes, renderScenario, renderScenarioFields } from "./command-docs.ts";
 import { DESK_DASHBOARD } from "./dashboards/desk-dashboard.ts";
 import { EXECUTION_DASHBOARD } from "./dashboards/execution-dashboard.ts";
 import { renderDashboard } from "./dashboards/panel.ts";
@@ -15,7 +15,6 @@ import { renderAlerts, renderBreakerMeasures, renderMetrics } from "./monitor-do
 import { renderBookKinds, renderExample, renderReasons, renderRecordLayouts } from "./matching-docs.ts";
 import { renderHeadlineRatios } from "./performance-docs.ts";
 import { renderRules } from "./rule-docs.ts";
-import { renderScenarioReference } from "./scenario-docs.ts";
 import { renderFeatures, renderSwitchReasons } from "./signal-docs.ts";
 import { STUDY_CHARTS, renderStudies } from "./study-docs.ts";
 import { renderDifferences } from "../test/strategies/differences.ts";
@@ -67,7 +66,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "docs/reference/reasons.md", render: renderReasons },
   { path: "docs/reference/scenario.md", region: "example", render: () => renderScenario("rmsc04.yaml") },
   { path: "docs/reference/venue-rules.md", region: "rules", render: renderRules },
-  { path: "docs/reference/scenario.md", region: "fields", render: renderScenarioReference },
+  { path: "docs/reference/scenario.md", region: "fields", render: renderScenarioFields },
   { path: "docs/reference/studies.md", region: "studies", render: renderStudies },
   { path: "ops/grafana/desk.json", render: () => renderDashboard(DESK_DASHBOARD) },
   { path: "ops/grafana/execution.json", render: () => renderDashboard(EXECUTION_DASHBOARD) },

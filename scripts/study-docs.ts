@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { STUDIES } from "../src/lab/studies/registry.ts";
 import { StudyFindings } from "../src/lab/study/findings.ts";
 import { drawChart } from "../src/lab/study/study-charts.ts";
-import { meansOf } from "../src/lab/study/study-tables.ts";
 import type { Study } from "../src/lab/study/study.ts";
 import type { GeneratedDoc } from "./generated-doc.ts";
 import type { PublishedStudy } from "./published-study.ts";
@@ -45,18 +44,11 @@ function studyText(study: Study): string {
 }
 
 function publishedText(study: Study, published: PublishedStudy): string[] {
-  const tables = study.tables?.(published.samples) ?? [meansOf(study, published)];
-  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const { command, versions, commit } = published;
   return [
     `_What was found:_ ${study.find(new StudyFindings(study, published)).join(" ")}`,
     ...study.charts.map((chart, place) => `![${chart.title}](../${imagePath(study, place)})`),
-    ...tables.flatMap(({ title, head, rows }, place) => [
-      place > 0
-        ? `${title}:`
-        : `${title}; \`${command}\`, tradeswarm ${versions.tradeswarm} at ${commit.slice(0, 10)}:`,
-      [line(head), line(head.map(() => "---")), ...rows.map(line)].join("\n"),
-    ]),
+    `These come from \`${command}\`, with tradeswarm ${versions.tradeswarm} at ${commit.slice(0, 10)}.`,
   ];
 }
 

@@ -78,7 +78,7 @@ test.each([
   [["study", "--queu=redis://me:p/w@d@host"], /^error: unknown option '--queu=redis:\/\/me:\[secret\]@host'/],
   [["run", "redis://:pw@host"], /^error: redis:\/\/:\[secret\]@host cannot be read(?!.*pw@)/],
   [["compare", "nowhere"], /^error: there is no other backtest to compare nowhere with: /],
-  [["schema", "more"], /^error: too many arguments/],
+  [["schema", "desks", "more"], /^error: too many arguments/],
 ])("%j is refused", async (args, message) => {
   expect(await main(args)).toBe(2);
   expect(stderr).toMatch(message);
