@@ -178,9 +178,17 @@ test("live refuses a key that may withdraw, and kill cancels with it", async () 
   const live = start("live desk.yaml --confirm=alpha --port 0");
   expect(await live.exit).toBe(2);
   expect(live.output).toContain("the key may withdraw");
-  venue.place({ clientId: "a", side: "buy", price: "99", qty: "1" });
+  venue.place({ clientId: "alpha1", side: "buy", price: "99", qty: "1" });
   expect(await start("kill --scenario desk.yaml").exit).toBe(0);
   expect(venue.open).toEqual([]);
+});
+
+test("kill without a desk's folder spares the owner's orders if the desk has only its cash", async () => {
+  const venue = await startVenue("okx");
+  const { start } = deskAt(venue);
+  for (const clientId of ["alpha1", "owners"]) venue.place({ clientId, side: "buy", price: "99", qty: "1" });
+  expect(await start("kill --scenario desk.yaml").exit).toBe(0);
+  expect(venue.open).toMatchObject([{ clientId: "owners" }]);
 });
 
 test("paper fills by the exchange's trades, and sends it only public requests", async () => {

@@ -179,6 +179,6 @@ export class DeskSource implements DashboardSource {
       problems.push(`${halted} position is still open. ${flattenAdvice(this.#folder.path)}`);
     }
     if (problems.length > 0) throw new UserError(`The desk did not answer. ${problems.join(" ")}`);
-    return "The desk did not answer, so all of it was halted at its venues. Every order is canceled; positions stay open.";
+    return "The desk did not answer, so all of it was halted at its venues. Its orders are canceled; positions and their stops stay.";
   }
 }
