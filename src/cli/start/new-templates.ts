@@ -69,6 +69,7 @@ desks:
       - { scope: portfolio, limit: collarMax, value: 1% }
       # The portfolio's losses would include those of your other coins.
       - { scope: strategy, of: trader, limit: dailyLossMax, value: 300 }
+      - { scope: strategy, of: trader, limit: drawdownMax, value: 2500 }
 `;
 }
 
