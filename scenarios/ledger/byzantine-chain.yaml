@@ -1,5 +1,6 @@
 # Agents in four cities trade ether on an order book, and in a Uniswap pool on a local Ethereum chain. The book's trades are
 # final once four replicas agree on them by Streamlet. One replica lies, and London is cut off for a minute.
+# Scouts tell a fund what ether is worth, and two of them lie too.
 version: 1
 name: byzantine-chain
 description: An order book that settles by Byzantine consensus, beside a pool on Ethereum
@@ -29,6 +30,8 @@ network:
       arbitrage: frankfurt,
       trader: *cities,
       wallet: *cities,
+      scout: *cities,
+      fund: newYork,
     }
   faults:
     - { kind: split, at: 5m, for: 1m, sides: [[newYork, frankfurt, singapore], [london]] }
@@ -49,6 +52,8 @@ population:
     parameters: { requoteInterval: 1s, newsDelay: 1s, sizeLots: 1000 }
   - { kind: noise, name: trader, count: 20, parameters: { ordersPerDay: 20, leadIn: 0s, day: 10m } }
   - { kind: swapper, name: wallet, count: 8, symbol: ETH-V2, parameters: { meanInterval: 2m, medianLots: 200 } }
+  - { kind: informant, name: scout, count: 9, parameters: { audience: fund, interval: 5s, dishonest: 2 } }
+  - { kind: peerFollower, name: fund, account: *rich, parameters: { informants: scout, interval: 5s, liarsMax: 2 } }
 agents:
   - file: ../../examples/pool-arbitrageur.ts
     name: arbitrage

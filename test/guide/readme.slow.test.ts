@@ -11,7 +11,13 @@ const ROWS = Array.from(TABLE.matchAll(/^\| (.*?) +\| `(.*?)` +\|/gm), ([, job, 
 /** What a command must show of the job in its row. */
 const SHOWN: Record<string, RegExp[]> = {
   "A fair exchange": [/batch +\d/, /spoofing +spoofer-1/, /quoteStuffing +stuffer-1/],
-  "Agents across a network": [/caught lying +ledger-4/, /forks of what is final +0/, /cut off +[1-9]/, /ETH-V2 at DEX/],
+  "Agents across a network": [
+    /caught lying +ledger-4/,
+    /accused scout-1 \(liar\)/,
+    /forks of what is final +0/,
+    /cut off +[1-9]/,
+    /ETH-V2 at DEX/,
+  ],
   "An AI trader": [/tool calls/],
   "A bot with risk checks": [/denied/, /accounts compared +[1-9]/, /breakerTripped/, /killEngaged/],
   "Your pandas": [/Verdict: /, /of 99 histories without an edge/],
