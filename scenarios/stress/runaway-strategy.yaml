@@ -1,4 +1,4 @@
-# After a minute a strategy no longer sees that its orders are done. Its rate is limited, and a breaker stops it alone.
+# After a minute a strategy no longer sees that its orders are done. Its limits deny them, and a breaker stops it alone.
 version: 1
 name: runaway-strategy
 description: A strategy that sends the same order again and again

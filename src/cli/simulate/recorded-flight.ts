@@ -154,7 +154,9 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     if (first !== undefined) log(waysTo(first.event, manifest.command, run));
     const isModelDead = world.desks.some(({ decisions }) => decisions.totals.some(neverAnswered));
     const hasFailed = isModelDead || first !== undefined || CodeOwner.reports > 0;
-    const isAsExpected = !hasFailed && summary.expectations.every(({ isMet }) => isMet);
+    const unmet = summary.expectations.filter(({ isMet }) => !isMet).length;
+    if (unmet > 0) log(`warning: ${unmet} of the scenario's ${summary.expectations.length} expectations failed`);
+    const isAsExpected = !hasFailed && unmet === 0;
     const exitCode =
       summary.ended === "interrupted" ? ExitCode.interrupted : isAsExpected ? ExitCode.ok : ExitCode.failed;
     return { world, summary, results, run, wallMs: performance.now() - startMs, exitCode };

@@ -105,7 +105,7 @@ function auditRows(audit: DeskSummary["audit"]): readonly (readonly string[])[] 
   if (audit === undefined) return [];
   const { orders, breaches, booksAreEqual } = audit;
   return [
-    ["limits passed", `${countText(breaches)} of ${countText(orders)} orders`],
+    ["limits broken", `by ${countText(breaches)} of ${countText(orders)} orders`],
     ["books", booksAreEqual ? "equal the venues'" : "DIFFER from the venues'"],
   ];
 }

@@ -4,7 +4,9 @@ import { countText } from "../../core/grouped.ts";
 /** What market data came to: a row for each provider, and what was summed up on the way to the agents. */
 export function feedRows({ feeds, conflated }: Pick<FeedsSummary, "feeds" | "conflated">): string[][] {
   const rows = feeds.map((feed) => [`data of ${feed.name}`, feedText(feed)]);
-  return conflated === 0 ? rows : [...rows, ["summed up", `${countText(conflated)} events, while the desk was behind`]];
+  return conflated === 0
+    ? rows
+    : [...rows, ["market data merged", `${countText(conflated)} events, while the desk was behind`]];
 }
 
 /** How a provider does, in a line. */

@@ -151,7 +151,10 @@ async function readSide(path: string): Promise<Side> {
   const curves = globSync("{,best/,desks/*/}equity.csv", { cwd: run });
   const curve = curves.includes("equity.csv") ? ["equity.csv"] : curves;
   if (curve.length !== 1) {
-    const found = curve.length === 0 ? "no equity curve" : "several desks: name one of the folders in its desks/";
+    const found =
+      curve.length === 0
+        ? "no equity curve, since no desk or agent of yours has traded in it. To compare two markets, name their scenarios: tradeswarm compare a.yaml b.yaml"
+        : "several desks: name one of the folders in its desks/";
     throw new UserError(`${path} is ${kind.noun}, and has ${found}`);
   }
   try {

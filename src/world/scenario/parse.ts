@@ -141,6 +141,8 @@ function schemaFindings(issues: readonly z.core.$ZodIssue[], source: YamlSource)
 
 function suggestionFor(issue: z.core.$ZodIssue, found: unknown): string {
   if (typeof found !== "string") return "";
+  if (found === "none" && issue.code === "invalid_type" && issue.expected === "object")
+    return "; leave it out, or remove it with --set FIELD=null";
   const suggestion = nearest(found, unseenChoices(issue).map(String));
   return suggestion === undefined ? "" : `; did you mean ${JSON.stringify(suggestion)}?`;
 }
