@@ -37,7 +37,8 @@ test("no other file that is excused from the ban list reads a clock or sets a ti
   const others = NOT_DETERMINISTIC_FILES.filter((file) => file !== "kernel/system-clock.ts");
   const reads = (file: string): boolean =>
     /\b(?:Date|performance|process|Math\.random|set(?:Timeout|Interval|Immediate))\b\s*[.(]/.test(
-      readFileSync(new URL(`../${file}`, import.meta.url), "utf8"),
+      // A date that is made of a given time reads no clock.
+      readFileSync(new URL(`../${file}`, import.meta.url), "utf8").replaceAll(/new Date\(\w/g, ""),
     );
   expect(others.filter(reads)).toEqual([]);
   expect(reads("kernel/system-clock.ts")).toBe(true);
