@@ -75,6 +75,10 @@ const CLAIMS: Readonly<Record<string, (summary: Summary, world: World) => Record
     "late commits are refused": instruments[0].rejections["commitTooLate"] > 0,
     "the front-runner gains nothing": profit(groups, "runner") <= 0,
   }),
+  "fair/fair-exchange": ({ auctions = [], surveillance }) => ({
+    "batches trade": auctions.some(({ name, price }) => name === "batch" && price !== null),
+    "rogues are found": new Set(surveillance?.alerts.map(({ detector }) => detector)).size >= 2,
+  }),
   "fair/opening-and-closing": ({ auctions }) => ({
     "both auctions trade": names(auctions?.filter(({ price }) => price !== null)).join() === "closing,opening",
   }),
