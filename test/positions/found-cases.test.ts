@@ -24,6 +24,10 @@ const JOINED_STOP: CallStep[] = [
 ];
 
 const CASES: Readonly<Record<string, Case>> = {
+  "a person's halt ends a close that an empty book has held up, and says so": {
+    venue: "spot",
+    steps: [submit("buy", 0.2), { calls: [CLOSE], blockedUntil: "halt" }],
+  },
   "a stop covers what a limit order adds": {
     venue: "spot",
     steps: [submit("buy", 0.11, { price: 2829 }), submit("buy", 0.32, { price: 2845, ...stop(2761) }), move(2826.5)],

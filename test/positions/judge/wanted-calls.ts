@@ -90,7 +90,9 @@ export class WantedCalls {
     if (qty + totalQty([...position.opposing, ...targets]) > position.qty)
       for (const order of position.opposing) order.isInDoubt = true;
     const least = qty - slack - (qty < position.qty ? this.#untradableQty(position) : 0);
-    if (blockedUntil !== "cancel") position.trade(-position.sign, { why, qty, least, most: qty + slack });
+    // A person's halt ends a repeated close, and the desk says so.
+    if (blockedUntil === "halt") this.alerts.add("orderGivenUp");
+    else if (blockedUntil !== "cancel") position.trade(-position.sign, { why, qty, least, most: qty + slack });
   }
 
   /** A thin book may leave a rest of an order that is below the exchange's minimum. */
