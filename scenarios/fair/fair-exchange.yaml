@@ -1,8 +1,8 @@
 # A swarm of agents at an exchange that trades in batch auctions, once a second. Rogue traders try their tricks, and the
-# exchange's surveillance looks for them. docs/reference/auctions.md and docs/reference/detectors.md explain both.
+# exchange's surveillance names them. docs/reference/auctions.md and docs/reference/detectors.md explain both.
 version: 1
 name: fair-exchange
-description: Batch auctions, eighty honest agents and a few rogues
+description: Batch auctions, eighty honest agents and two rogues
 seed: 1
 start: "09:30"
 duration: 10m
@@ -32,6 +32,5 @@ population:
   - { kind: momentum, name: momentum, count: 4, account: *rich, parameters: { meanInterval: 5s } }
   - { kind: inventoryMarketMaker, name: maker, count: 3, account: *rich }
   # From here on: the rogues.
-  - { kind: latencyArbitrageur, name: sniper, account: *rich, parameters: { edgeTicks: 3 } }
   - { kind: spoofer, name: spoofer, account: *rich }
   - { kind: quoteStuffer, name: stuffer, account: *rich }
