@@ -157,7 +157,8 @@ test("an operator halts, resumes, flattens and changes a limit, and the replay s
   await button(page, "Resume, with a reason").press("Enter");
   expect(await button(page, "Resume trading").isDisabled()).toBe(true);
   await page.keyboard.type("Drill\n");
-  await shows(dialog, /has 1 position, [1-9]\d* working orders? and 0 stop orders/);
+  // The run goes on, so more agents may hold a position by now.
+  await shows(dialog, /has [1-9] positions?, [1-9]\d* working orders? and 0 stop orders/);
 
   await button(page, /^Hold/).press("3");
   await holdEnter(page, /cannot be undone/);
