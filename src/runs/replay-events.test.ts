@@ -25,7 +25,7 @@ const overJson = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;
 /** The kernel's last event may be a timer, which is not in the stream. */
 const timeless = (state: RunState): RunState => overJson({ ...state, event: 0, timeNs: 0 });
 const shipped = (name: string): Scenario =>
-  parseScenario(readFileSync(new URL(`../../../scenarios/fair/${name}.yaml`, import.meta.url), "utf8"), name);
+  parseScenario(readFileSync(new URL(`../../scenarios/fair/${name}.yaml`, import.meta.url), "utf8"), name);
 
 test.each([
   ["a desk", SMALL] as const,
