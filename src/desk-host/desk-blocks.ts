@@ -137,7 +137,7 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
     ...(fault !== undefined && { cause: FILE_FAILS }),
   };
   if (!health[venue].isAnswering(nowNs)) return [down, ...blocks.filter(({ name }) => name !== "noPrices")];
-  return !health[venue].isReconciled ? [blockOf("reconciling", subject), ...blocks] : blocks;
+  return health[venue].isReconciled ? blocks : [blockOf("reconciling", subject), ...blocks];
 }
 
 function marketBlock(

@@ -49,7 +49,7 @@ export function obstacleAt(desk: RiskDesk, holder: Pick<Intent, "agent" | "marke
   const health = desk.health[venue];
   const reference = desk.references[market];
   if (!health.isAnswering(nowNs)) return "the exchange cannot be used just now";
-  if (health.hasUnknownPast || (!desk.health[venue].isReconciled && !desk.arePositionsKnown[venue]))
+  if (health.hasUnknownPast || (!health.isReconciled && !desk.arePositionsKnown[venue]))
     return "its account is being reconciled";
   if (reference.isHalted || desk.rules[market]?.haltedAs !== undefined) return "the market is suspended";
   if (reference.isDegraded || midHalfTicks(reference) === 0) return "it has no current prices";

@@ -50,7 +50,7 @@ const NOT_CONNECTED = { reason: "notConnected", isRetryable: true, isOrdinary: t
 export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters"> {
   readonly account: CheckedAccount;
   readonly driver: FollowedMarketOptions["driver"];
-  /** The desk's, for the commands in messages. */
+  /** The desk's folder, which the commands in its messages name. */
   readonly folder?: string;
   readonly cancelsOnDisconnect: boolean;
   /** Whether a person has taken the account over, with whatever has happened there. */
