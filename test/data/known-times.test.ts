@@ -158,3 +158,9 @@ test("a followed file that holds only its newest row keeps the grid of the earli
   }
   expect(known).toEqual(["21:00", "23:00", "00:00", "01:00"]);
 });
+
+test("weeks that a column of that name dates on their Sundays begin there, as at Google Trends", async () => {
+  expect(await knownOf(csvOf("2024-03-03 2024-03-10", "Week"))).toEqual(["2024-03-10 00:00", "2024-03-17 00:00"]);
+  expect((await knownOf(csvOf("2024-03-01 2024-03-08", "Week"))).at(-1)).toBe("2024-03-09 00:00");
+  expect((await knownOf(csvOf("2024-03-03 2024-03-10", "week_ending"))).at(-1)).toBe("2024-03-11 00:00");
+});

@@ -7,6 +7,7 @@ import { backtest } from "../../src/backtest/program/backtest.ts";
 import { HOUR_MS } from "../../src/core/bar-interval.ts";
 import { findSeries } from "../../src/data/followed/find-series.ts";
 import { SeriesFile } from "../../src/data/followed/series-file.ts";
+import { readOwnData } from "../../src/data/own/read-own-data.ts";
 import { fileOf, START_MS } from "./files.ts";
 
 const PRICES = { open: 100, high: 101, low: 99, close: 100, volume: 1e6 };
@@ -75,12 +76,22 @@ test("reads time_published", async () => {
   expect(titles).toEqual(["a", "#b"]);
 });
 
-test.each([
-  ["created_at", "updated_at"],
-  ["updated_at", "created_at"],
-])("says that %s was used, not %s", async (first, second) => {
-  const { said, saidOnDesk } = await read(`title,${first},${second}\na,${TIME},${TIME}\n`);
-  for (const notes of [said, saidOnDesk]) expect(notes).toContain(`Its time is the column ${first}, not ${second}.`);
+test.each(["created_at,updated_at", "updated_at,created_at", "published_at,modified_at"])(
+  "an edited text counts from its edit, with the columns %s",
+  async (names) => {
+    const afterLastBar = new Date(START_MS + 9 * HOUR_MS).toISOString();
+    const timesOf = (edited: string) => (names.startsWith("updated") ? `${edited},${TIME}` : `${TIME},${edited}`);
+    const path = fileOf(`title,${names}\nedited,${timesOf(afterLastBar)}\nas written,${timesOf("")}\n`, "news.csv");
+    const { textKnownMs, rule } = (await readOwnData(path)).tables[0];
+    expect([...textKnownMs]).toEqual([START_MS + 9 * HOUR_MS, START_MS + 1.5 * HOUR_MS]);
+    expect(rule).toMatch(/The column (updated|modified)_at was taken for known_at/);
+  },
+);
+
+test("says which of two times was used", async () => {
+  const { said, saidOnDesk } = await read(`title,created_at,published_at\na,${TIME},${TIME}\n`);
+  for (const notes of [said, saidOnDesk])
+    expect(notes).toContain("Its time is the column created_at, not published_at.");
 });
 
 test("rows that are appended to a long file go to their markets", async () => {

@@ -25,6 +25,8 @@ export interface ColumnRoles {
   readonly areCandles: boolean;
   /** Whether the time is named after a close or an event, as `close_time` and `created_at` are. It then begins no period. */
   readonly isMoment: boolean;
+  /** Whether the time is named `week`. */
+  readonly namesWeeks: boolean;
 }
 
 export function isKnownAt(name: string): boolean {
@@ -44,19 +46,16 @@ export function otherTimeNames(names: readonly string[], { time, knownAt }: Colu
 
 export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): ColumnRoles {
   const keys = names.map((name) => columnKey(name));
-  const stated = names.findIndex((name) => isKnownAt(name));
-  // Where it is the only time, it stays the time of the row.
-  const hasOtherTime = keys.some(
-    (key) => TIME_NAMES.some((name) => name.test(key)) || /^(?:week|month|quarter|period)$/.test(key),
-  );
-  const knownAt = stated < 0 && hasOtherTime ? keys.findIndex((key) => PUBLICATION_NAME.test(key)) : stated;
+  const knownAt = knownAtAmong(names, keys);
   const holdsTime = (at: number): boolean => at !== knownAt && isStampLike(String(firstRow[at] ?? ""));
   const named = TIME_NAMES.map((name) => keys.findIndex((key) => name.test(key)));
   const candidates = [
     // Beside a date, a whole time says more.
     ...named.filter((at) => holdsTime(at) && /:|^\d{9}/.test(String(firstRow[at]))),
     ...named,
-    keys.findIndex((key, at) => LOOSE_TIME_NAME.test(key) && (firstRow.length === 0 || holdsTime(at))),
+    keys.findIndex(
+      (key, at) => at !== knownAt && LOOSE_TIME_NAME.test(key) && (firstRow.length === 0 || holdsTime(at)),
+    ),
     // pandas writes its index first, under any name or none.
     holdsTime(0) ? 0 : -1,
     keys.indexOf("year"),
@@ -77,6 +76,21 @@ export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): Co
         // A factor model has a figure named market.
         .find((at, rank) => at >= 0 && (rank < 4 || /^[a-z]/i.test(String(firstRow[at] ?? "")))) ?? -1,
     areCandles: timeKey.includes("open") || (hasPrices && !timeKey.startsWith("close")),
+    namesWeeks: timeKey === "week",
     isMoment: /^(?:close|end|known|release)|published|(?:edat|end|ending)$/.test(timeKey),
   };
+}
+
+/** The column that says when each row was known; -1 if there is none. Where it is the only time, it stays the time of the row. */
+function knownAtAmong(names: readonly string[], keys: readonly string[]): number {
+  const stated = names.findIndex((name) => isKnownAt(name));
+  if (stated >= 0) return stated;
+  const hasTime = keys.some(
+    (key) => TIME_NAMES.some((name) => name.test(key)) || /^(?:week|month|quarter|period)$/.test(key),
+  );
+  const published = hasTime ? keys.findIndex((key) => PUBLICATION_NAME.test(key)) : -1;
+  if (published >= 0 || !names.some((name) => isTextName(name))) return published;
+  // A file has only the last version of an edited text.
+  const hasFirstTime = hasTime || keys.some((key) => /^(?:created|published)at$/.test(key));
+  return hasFirstTime ? keys.findIndex((key) => /^(?:updated|modified)at$/.test(key)) : -1;
 }

@@ -6,6 +6,7 @@ import {
   type Grid,
   gridOf,
   gridOfPart,
+  gridOfWeeks,
   gridText,
   type Labels,
   inOrder,
@@ -26,6 +27,8 @@ export interface TableTimes {
   readonly knownAt: Stamps | undefined;
   /** What its times mark, where it says so: the opening of a candle, or a moment such as a close or a publication. */
   readonly marks: "opening" | "moment" | undefined;
+  /** Whether the column of its times is named `week`. */
+  readonly namesWeeks?: boolean;
   /** The rows of each market. */
   readonly markets: readonly (readonly number[])[];
   /** The times of rows that a followed file no longer has, in order. They still show its grid. */
@@ -59,7 +62,9 @@ export class KnownTimes {
     const zone = this.#mayHaveGrid ? lostZoneOf(times, all) : undefined;
     this.#times = zone === undefined ? times : asDates(times, zone);
     this.#labels = zone === undefined ? all : labelsOf(this.#times, everyRow, droppedMs);
-    const stretches = this.#mayHaveGrid ? stretchesOf(this.#labels, gridOf) : [];
+    const stretches = this.#mayHaveGrid
+      ? stretchesOf(this.#labels, table.namesWeeks === true ? gridOfWeeks : gridOf)
+      : [];
     this.#grid = this.#unlessDays(stretches.at(0)?.grid);
     this.#hasSlowerSeries = stretches.length > 1;
     const stepMs = marks === "opening" && this.#grid === undefined ? usualStepMs(all) : 0;

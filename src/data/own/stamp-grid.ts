@@ -15,6 +15,7 @@ const NEIGHBOURS_SHARE = 0.1;
 /** If more steps than this miss a grid of several hours, it is not the clocks that have changed. */
 const CLOCK_CHANGES_SHARE = 1 / 15;
 const MONDAY = 0;
+const SUNDAY = 6;
 /** The day on which pandas begins the second half of a month. */
 const MID_MONTH = 15;
 
@@ -34,6 +35,12 @@ export type Grid = { readonly stepMs: number } | { readonly months: number };
 export function gridOf(labels: Labels): Grid | undefined {
   if (labels.startMs.length < 2) return undefined;
   return monthsOf(labels) ?? halfMonthsOf(labels) ?? steadyGridOf(labels) ?? sparseGridOf(labels);
+}
+
+/** As `gridOf`, for a column named `week`. Its Sundays begin their weeks, as at Google Trends. */
+export function gridOfWeeks(labels: Labels): Grid | undefined {
+  const areSundays = shareOf(labels.wallMs, (ms) => weekdayOf(ms) === SUNDAY) >= MOST;
+  return areSundays ? { stepMs: WEEK_MS } : gridOf(labels);
 }
 
 /** As `gridOf`, for a part of a table's rows. A few of them may lie on a longer grid by chance, so they must keep its pace. */
