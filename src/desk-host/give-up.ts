@@ -11,6 +11,7 @@ import { Side } from "../model/side.ts";
 import type { Desk } from "./desk.ts";
 import { splitMarketName, fullName } from "../agents/market-name.ts";
 import type { DeskMarket } from "../desk/model/listing.ts";
+import { withDesk } from "../desk/model/block-kinds.ts";
 
 export interface GiveUpRequest {
   readonly symbol: string;
@@ -20,8 +21,16 @@ export interface GiveUpRequest {
   readonly of?: string | undefined;
 }
 
-/** The message that has a desk take coins out of its books that it cannot sell. @throws {UserError} */
-export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price, of }: GiveUpRequest): Int32Array {
+/**
+ * The message that has a desk take coins out of its books that it cannot sell.
+ * @param folder the desk's, for the commands in a refusal
+ * @throws {UserError}
+ */
+export function giveUpOperation(
+  { path }: Pick<Desk, "path">,
+  { symbol, price, of }: GiveUpRequest,
+  folder?: string,
+): Int32Array {
   const { listing, rules, exposure, scopes, lastPrices } = path.risk.desk;
   const held = listing.markets.filter(({ number }) => exposure.held(scopes.portfolio.row, number) !== 0);
   const fullNameOf = ({ listed, venue }: DeskMarket): string =>
@@ -45,13 +54,13 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price, o
   const market = stuck.at(0);
   if (market === undefined)
     throw new UserError(
-      `${symbol} still trades: close it with tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}. To take a position off the desk without selling it, name its holder with --of`,
+      `${symbol} still trades: name its holder with --of to take it off the desk unsold, or close it with ${withDesk(`tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}`, folder)}`,
     );
   if (rules[market.number]?.kind !== "spot" || exposure.held(scopes.portfolio.row, market.number) < 0)
     throw new UserError(
       of === undefined
-        ? `only coins can be given up: once the exchange has settled ${symbol}, run tradeswarm reconcile`
-        : `only coins on a spot account can be given up: close ${symbol} with tradeswarm kill --grade flatten`,
+        ? `only coins can be given up: once the exchange has settled ${symbol}, run ${withDesk("tradeswarm reconcile", folder)}`
+        : `only coins on a spot account can be given up: close ${symbol} with ${withDesk("tradeswarm kill --grade flatten", folder)}`,
     );
   const { tick } = market.listed.instrument;
   const priceTicks = price !== undefined && isDecimalText(price) ? Math.round(Number(price) / Number(tick.text)) : NaN;

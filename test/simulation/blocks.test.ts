@@ -210,11 +210,11 @@ describe("a suspended holding", () => {
     ["spot", "SOLUSDT", "-1", /--price.*found -1/],
     ["spot", "SOLUSDT", "", /--price/],
     ["spot", "SOL", "0", /holds no SOL: it holds ETHUSDT, SOLUSDT/],
-    ["spot", "ETHUSDT", "0", /still trades/],
-    ["contract", "SOLUSDT", "0", /only coins/],
+    ["spot", "ETHUSDT", "0", /still trades.* --of ETHUSDT --desk desks\/d$/],
+    ["contract", "SOLUSDT", "0", /only coins.*reconcile --desk desks\/d$/],
   ] as const)("is not given up by mistake: %s %s at %s", (kind, symbol, price, message) => {
     const { desk } = withSuspended(kind).submit(BUY).run(1);
-    expect(() => giveUpOperation(desk, { symbol, price })).toThrow(message);
+    expect(() => giveUpOperation(desk, { symbol, price }, "desks/d")).toThrow(message);
   });
 });
 

@@ -3,6 +3,7 @@ import { createTerminal } from "../shell/terminal.ts";
 import { findDesk } from "./find-desk.ts";
 import { requestRunningDesk } from "./request-running-desk.ts";
 import type { StatusCommandOptions } from "./status-command.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 
 export interface GiveUpCommandOptions extends StatusCommandOptions {
   readonly price?: string | undefined;
@@ -19,7 +20,9 @@ export async function giveUpCommand(symbol: string, { price, of, desk, json }: G
     terminal.out(
       `The ${symbol} ${which} leave ${of === undefined ? "its" : "the desk's"} books, where they show as sold outside the desk at ${price}.`,
     );
-    terminal.out("Nothing is sold at the exchange. A loss counts towards the loss limits: see tradeswarm status.");
+    terminal.out(
+      `Nothing is sold at the exchange. A loss counts towards the loss limits: see ${withDesk("tradeswarm status", desk)}`,
+    );
   }
   return ExitCode.ok;
 }

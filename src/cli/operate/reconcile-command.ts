@@ -2,7 +2,7 @@ import { createInterface } from "node:readline/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { type Block, blockText } from "../../desk/model/block-kinds.ts";
+import { type Block, blockText, withDesk } from "../../desk/model/block-kinds.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { differenceText } from "../../live/desk/holdings-status.ts";
@@ -78,9 +78,11 @@ async function afterComparison(folder: DeskFolder, before: DeskStatus): Promise<
   while (after.reconciliations < before.reconciliations + before.sessions.length || after.isComparing) {
     const refusal = (after as Partial<DeskStatus>).blocks?.find(({ name }) => name === "keyRefused");
     if (performance.now() > untilMs && refusal !== undefined)
-      throw new UserError(blockText(refusal), { exitCode: ExitCode.failed });
+      throw new UserError(blockText(refusal, folder.path), { exitCode: ExitCode.failed });
     if (performance.now() > untilMs)
-      throw new UserError("a venue has not answered in time: see tradeswarm status", { exitCode: ExitCode.failed });
+      throw new UserError(`a venue has not answered in time: see ${withDesk("tradeswarm status", folder.path)}`, {
+        exitCode: ExitCode.failed,
+      });
     await sleep(LOOK_MS);
     after = await requestRunningDesk(folder, { ask: "status" });
   }

@@ -4,6 +4,7 @@ import { createTerminal } from "../shell/terminal.ts";
 import { findDesk } from "./find-desk.ts";
 import { requestRunningDesk } from "./request-running-desk.ts";
 import type { StatusCommandOptions } from "./status-command.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 
 /** `tradeswarm reset-peak` @returns the exit code */
 export async function resetPeakCommand(options: StatusCommandOptions): Promise<number> {
@@ -16,6 +17,8 @@ export async function resetPeakCommand(options: StatusCommandOptions): Promise<n
     for (const { scope, name, oldPeak, newPeak } of changes)
       terminal.out(`${scopeText({ kind: scope, name })}: the peak was ${oldPeak}, and is now ${newPeak}`);
   for (const { scope, name, by } of kills)
-    terminal.log(`${scopeText({ kind: scope, name })} is still stopped by ${by}: tradeswarm resume ends that`);
+    terminal.log(
+      `${scopeText({ kind: scope, name })} is still stopped by ${by}. End that with: ${withDesk("tradeswarm resume", options.desk)}`,
+    );
   return ExitCode.ok;
 }

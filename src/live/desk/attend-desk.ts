@@ -77,7 +77,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
     };
   };
   const control = await listenForControl(folder, (request) => {
-    const problem = perform(request, { keeper, operate, desk: standalone.desk });
+    const problem = perform(request, { keeper, operate, desk: standalone.desk, folder });
     return problem === undefined ? { status: status() } : problem;
   });
   // If the heartbeat cannot be written, the socket must not keep the process alive.
@@ -143,6 +143,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
 }
 
 interface PerformDependencies {
+  readonly folder: DeskFolder;
   readonly keeper: LatchKeeper;
   readonly operate: (operation: Int32Array) => void;
   readonly desk: Desk;
@@ -151,7 +152,7 @@ interface PerformDependencies {
 /** @returns why a request cannot be met */
 function perform(
   request: ControlRequest,
-  { keeper, operate, desk }: PerformDependencies,
+  { keeper, operate, desk, folder }: PerformDependencies,
 ): Extract<ControlAnswer, { problem: string }> | undefined {
   const { path, ingest } = desk;
   try {
@@ -161,7 +162,7 @@ function perform(
     else if (request.ask === "resetPeak") operate(peakResetOf(desk));
     else if (request.ask === "claim") operate(claimOf(request, path));
     else if (request.ask === "close") operate(closeOperation(desk, request));
-    else if (request.ask === "giveUp") operate(giveUpOperation(desk, request));
+    else if (request.ask === "giveUp") operate(giveUpOperation(desk, request, folder.path));
     else if (request.ask === "retry") operate(retryOf(request, ingest));
     else if (request.ask === "resume") keeper.release(request);
     else if (request.ask === "kill") {
