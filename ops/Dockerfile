@@ -1,4 +1,4 @@
-# From the root of a checkout: docker build -f ops/Dockerfile -t tradeswarm:0.4.0 .
+# From the root of a checkout: docker build -f ops/Dockerfile -t tradeswarm:0.5.0 .
 FROM node:26-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./

@@ -6,4 +6,4 @@ namespace: tradeswarm
 resources: [namespace.yaml, market.yaml, desk.yaml, lease.yaml, broker.yaml]
 images:
   # Set newName to where you have pushed the image.
-  - { name: tradeswarm, newName: registry.example.com/tradeswarm, newTag: 0.4.0 }
+  - { name: tradeswarm, newName: registry.example.com/tradeswarm, newTag: 0.5.0 }
