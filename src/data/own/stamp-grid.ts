@@ -2,7 +2,7 @@
 import { DAY_MS, HOUR_MS, intervalText, MINUTE_MS, WEEK_MS } from "../../core/bar-interval.ts";
 import { greatestCommonDivisor } from "../../core/greatest-common-divisor.ts";
 import { clockOf } from "../../core/trading-days.ts";
-import { calendarOf, FRIDAY, weekdayOf } from "../time/time-zones.ts";
+import { calendarOf, FRIDAY, MONDAY, SUNDAY, weekdayOf } from "../time/time-zones.ts";
 
 /** Holidays and an unfinished last period are exceptions, so this share of the stamps decides. */
 const MOST = 0.75;
@@ -14,8 +14,6 @@ const REPEATS_MIN = 3;
 const NEIGHBOURS_SHARE = 0.1;
 /** If more steps than this miss a grid of several hours, it is not the clocks that have changed. */
 const CLOCK_CHANGES_SHARE = 1 / 15;
-const MONDAY = 0;
-const SUNDAY = 6;
 /** The day on which pandas begins the second half of a month. */
 const MID_MONTH = 15;
 

@@ -5,9 +5,8 @@ import { daysSinceMonday } from "../../core/trading-days.ts";
 import type { BarFacts, BarOptions } from "../bar-types.ts";
 import { isCoin } from "../folders/symbol-names.ts";
 import type { Reading } from "../formats/readings.ts";
-import { calendarOf, FRIDAY } from "./time-zones.ts";
+import { calendarOf, FRIDAY, MONDAY } from "./time-zones.ts";
 
-const MONDAY = 0;
 /** Longer steps are those of months. */
 const WEEKS_MAX = 4;
 const WEEKDAYS = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];

@@ -129,8 +129,10 @@ export function isWeekday(wallMs: number): boolean {
 }
 
 /** As `weekdayOf` counts them. */
+export const MONDAY = 0;
 export const FRIDAY = 4;
 export const SATURDAY = 5;
+export const SUNDAY = 6;
 
 /** The days since Monday. */
 export function weekdayOf(wallMs: number): number {
