@@ -52,15 +52,16 @@ export function giveUpOperation(
       `${symbol} is ${of === undefined ? "stuck" : "held"} at several venues, so write ${stuck.map(fullNameOf).join(" or ")}`,
     );
   const market = stuck.at(0);
+  const flatten = withDesk(`tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}`, folder);
   if (market === undefined)
     throw new UserError(
-      `${symbol} still trades: name its holder with --of to take it off the desk unsold, or close it with ${withDesk(`tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}`, folder)}`,
+      `${symbol} still trades: name its holder with --of to take it off the desk unsold, or close it with ${flatten}`,
     );
   if (rules[market.number]?.kind !== "spot" || exposure.held(scopes.portfolio.row, market.number) < 0)
     throw new UserError(
       of === undefined
         ? `only coins can be given up: once the exchange has settled ${symbol}, run ${withDesk("tradeswarm reconcile", folder)}`
-        : `only coins on a spot account can be given up: close ${symbol} with ${withDesk("tradeswarm kill --grade flatten", folder)}`,
+        : `only coins on a spot account can be given up: close ${symbol} with ${flatten}`,
     );
   const { tick } = market.listed.instrument;
   const priceTicks = price !== undefined && isDecimalText(price) ? Math.round(Number(price) / Number(tick.text)) : NaN;
