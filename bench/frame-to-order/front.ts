@@ -27,6 +27,8 @@ export class Front implements Disposable {
   readonly #sockets = new WebSocketServer({ noServer: true });
   readonly #feeds = new Set<Duplex>();
   readonly #readMs = new WeakMap<Duplex, number>();
+  /** The exchange's answer to the last request on the order socket. */
+  #answer: PromiseWithResolvers<void> | undefined;
   #updateId = 1;
   #frameId = 1;
   #bid = BID;
@@ -72,6 +74,15 @@ export class Front implements Disposable {
     if (this.#bid === BID) b.unshift([`${BID + 1}.0`, "0"]);
     const ofProduct = this.#product === "usdm" && { T: Date.now(), pu };
     this.#send(frameOf("depth@100ms", { e: "depthUpdate", E: Date.now(), U: pu + 1, u, ...ofProduct, b, a }));
+  }
+
+  /** Waits until the exchange has answered the last order, and the client has read all that was sent to it. */
+  async awaitRest(): Promise<void> {
+    await this.#answer?.promise;
+    for (const client of this.#sockets.clients) {
+      client.ping();
+      await once(client, "pong");
+    }
   }
 
   [Symbol.dispose](): void {
@@ -127,10 +138,15 @@ export class Front implements Disposable {
     const far = new WebSocket(`ws://${this.#exchange.host}${asked.url}`).on("error", () => socket.destroy());
     far.once("open", () =>
       this.#sockets.handleUpgrade(asked, socket, head, (near) => {
-        far.on("message", (data: Buffer) => near.send(data.toString())).on("close", () => near.terminate());
+        far.on("close", () => near.terminate());
+        far.on("message", (data: Buffer) => {
+          near.send(data.toString());
+          this.#answer?.resolve();
+        });
         near.on("close", () => far.terminate()).on("error", () => undefined);
         near.on("message", (data: Buffer) => {
           this.stopwatch.onRequest(readSocketRequest(data.toString()), this.#readMs.get(socket) ?? NaN);
+          this.#answer = Promise.withResolvers();
           far.send(data.toString());
         });
       }),

@@ -3,10 +3,24 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { race } from "../../bench/frame-to-order/frame-to-order.ts";
-import { desk } from "../../bench/frame-to-order/subjects.ts";
+import { openField } from "../../bench/frame-to-order/field.ts";
+import { desk, type Subject } from "../../bench/frame-to-order/subjects.ts";
 
 const LEAST = { turns: 0, threadMessages: 0, fsyncs: 0, fileWrites: 1, stats: 1, fileReads: 0 };
+
+const ORDERS = 30;
+
+/** A move waits for the answer to the one before it, and a frame waits for a busy desk. So only a desk at rest is asked. */
+async function askWhenAtRest(subjects: readonly Subject[]): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const players = await openField(subjects, "usdm", stack);
+  await Promise.all(players.map((player) => player.awaitStart()));
+  for (let order = 0; order < ORDERS; order++)
+    for (const player of players) {
+      await player.front.awaitRest();
+      await player.ask(3);
+    }
+}
 
 function usualOf(counts: readonly object[]): object {
   const kinds = [...Map.groupBy(counts, (each) => JSON.stringify(each)).values()];
@@ -26,7 +40,7 @@ test("an order or a move leaves in its frame's turn, after one write and one sta
     preload.searchParams.set("to", join(folder, String(place)));
     return desk(agent, { liveFlags, nodeFlags: [`--import=${preload.href}`] });
   });
-  await race({ subjects, product: "usdm", loneOrders: 0, warmingOrders: 30, seconds: 0 });
+  await askWhenAtRest(subjects);
 
   const [plain, maker, waiting] = cases.map((_, place) =>
     readFileSync(join(folder, String(place)), "utf8")
@@ -34,7 +48,7 @@ test("an order or a move leaves in its frame's turn, after one write and one sta
       .split("\n")
       .map((line) => JSON.parse(line) as typeof LEAST),
   );
-  // The first order waits for its grant, and a desk may be busy when a frame comes. A step too many shows every time.
+  // The first order waits for its grant, and a frame may come just as a desk's timer fires. A step too many shows every time.
   expect(usualOf(plain)).toEqual({ method: "order.place", ...LEAST });
   expect(usualOf(maker)).toEqual({ method: "order.modify", ...LEAST });
   expect(waiting.length).toBeGreaterThan(0);
