@@ -143,6 +143,8 @@ export interface Connector {
   readonly arrivalMs: number;
   /** Whether the exchange guarantees that, as by a receive window. Only then is an entry that it does not know repeated. */
   readonly refusesLateOrders?: boolean;
+  /** Whether the exchange may forget an order at once when it has ended without a fill. */
+  readonly forgetsUntradedOrders?: boolean;
   nowMs(): number;
   /** Measures the clock's offset. Called first, and every few minutes; afterwards all other methods work. */
   synchronize(): Promise<void>;

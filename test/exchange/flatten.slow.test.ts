@@ -81,3 +81,32 @@ describe.each([
     expect((await flatten()).outcome).toEqual({ code: 0, held: -0.05, stops: 0 });
   });
 });
+
+test("a failed flatten of coins puts their stop back, and the next desk cancels it and sells them", async () => {
+  const rig = await ConnectedDesk.open({ exchange: "binance", product: "spot" });
+  rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 1s");
+  await rig.start();
+  rig.writeContact();
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 1_000, exits: { stopTicks: 270_000 } });
+  await eventually(() => expect(Number(holdingsOf(rig.desk).at(-1)?.restingQty)).toBeGreaterThan(0.09));
+  await rig.stop();
+  await rig.exchange.account("other").call("DELETE /api/v3/openOrders", { symbol: "ETHUSDT" });
+  await rig.other("BUY", "0.03", "3000");
+  await rig.other("BUY", "1", "2820");
+
+  using out = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  expect(await killCommand({ grade: "flatten", scope: "portfolio", desk: rig.folder.path })).toBe(1);
+  expect(out.mock.calls.join("")).toContain("Its stop is back at the exchange");
+  const stops = await rig.read("openOrders");
+  expect(stops.map(({ side, origQty, stopPrice }) => [side, Number(origQty), Number(stopPrice)])).toEqual([
+    ["SELL", 0.0699, 2_700],
+  ]);
+
+  await rig.other("BUY", "1", "2990");
+  await rig.other("SELL", "1", "3010");
+  await rig.start();
+  rig.flatten();
+  await eventually(() => expect(rig.desk.path.portfolio.positions[0].lots).toBe(0));
+  expect(await rig.read("openOrders")).toEqual([]);
+  expect(rig.log.join()).not.toContain("not the desk's");
+});

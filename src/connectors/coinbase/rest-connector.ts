@@ -32,6 +32,7 @@ const SEEN_MAX = 20_000;
 export class CoinbaseConnector implements Connector {
   readonly arrivalMs: number;
   readonly refusesLateOrders = true;
+  readonly forgetsUntradedOrders = true;
   readonly #spec: ExchangeSpec;
   readonly #signed: CoinbaseRest;
   readonly #keyless: CoinbaseRest;

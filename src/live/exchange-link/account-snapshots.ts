@@ -129,6 +129,7 @@ export class AccountSnapshots {
       this.#look(),
       openOrdersIn(connector, this.#symbols.withOrders, (ask) => this.#patiently(ask)),
     ]);
+    if (await this.#cancelFlattensStops(open)) return false;
     const isFirst = this.#lastHoldings === undefined;
     // The ledger is dear, and has no news while the holdings stay as they are.
     const [listed, ledger, rates] = await Promise.all([
@@ -177,6 +178,23 @@ export class AccountSnapshots {
     tell({ kind: "account", account });
     if (liquidations !== undefined) this.#chargesToldNs = asOfNs;
     return held !== undefined;
+  }
+
+  /**
+   * A flatten that failed without the desk has left these to guard the position. They hold the lots that the desk needs
+   * for its own exits. @returns whether any is gone, so that the account must be read again
+   */
+  async #cancelFlattensStops(open: readonly ExchangeOrder[]): Promise<boolean> {
+    const { connector, terms, report } = this.#parts;
+    let hasCanceled = false;
+    for (const stop of open.filter((order) => order.isStop === true && terms.isOfFlatten(order)))
+      try {
+        await this.#patiently(() => connector.cancel(stop));
+        hasCanceled = true;
+      } catch (error) {
+        report("the stop that a flatten has left cannot be canceled", error);
+      }
+    return hasCanceled;
   }
 
   /** What the account holds after exactly these fills; undefined if that cannot be told yet. */

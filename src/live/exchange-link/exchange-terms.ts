@@ -142,6 +142,11 @@ export class ExchangeTerms {
     return clientOrderId?.startsWith(this.#prefix) === true;
   }
 
+  /** Whether a flatten without the desk has sent the order. */
+  isOfFlatten({ clientOrderId }: Pick<ExchangeFill, "clientOrderId">): boolean {
+    return clientOrderId?.startsWith(this.flattenPrefix) === true;
+  }
+
   /** The desk's id of an order. Other people's orders go by the exchange's number, since their ids may repeat. */
   deskId({ symbol, orderId, clientOrderId = "" }: Pick<ExchangeFill, "symbol" | "orderId" | "clientOrderId">): string {
     if (!this.isOurs({ clientOrderId })) return `${FOREIGN}${symbol}:${orderId}`;
@@ -231,7 +236,7 @@ export class ExchangeTerms {
       ...(fill.otherFees && { otherFees: fill.otherFees.map((fee) => this.#feeOf(fill, fee)) }),
       liquidity: fill.isMaker ? "maker" : "taker",
       venueTimeNs: this.nsOf(fill.timeMs),
-      ...(fill.clientOrderId?.startsWith(this.flattenPrefix) === true && { isFlatten: true }),
+      ...(this.isOfFlatten(fill) && { isFlatten: true }),
       ...(byExchange && { byExchange }),
       ...(fill.isProvisional && { isProvisional: true }),
       ...(fill.isRevived && { isRevived: true }),

@@ -23,6 +23,7 @@ const SILENT_LINE = new Proxy({}, { get: () => () => undefined });
 const FEED = { ...(await openExchange(SPEC)).feed, createLines: (lines: unknown[]) => lines.map(() => SILENT_LINE) };
 const CONTRACT = { isContract: true, exemptsReduceOnly: true };
 const STOP_ID = "alphazz10";
+const NO_STOP = ". It has NO STOP at the exchange";
 const REFUSED = new ConnectorError("refused", "refused");
 const UNANSWERED = new ConnectorError("unknown", "unanswered");
 
@@ -49,19 +50,30 @@ class LeftAccount {
   lots = 0;
   fills: ExchangeFill[] = [];
   hasStop = true;
+  /** The journal's stops, by how far they lie from 60,000. */
+  journaledStops = [{ distance: 6_000, qtyLots: 100 }];
+  /** Those that a flatten has put back, and that still rest. */
+  stopsPutBack: ExchangeOrder[] = [];
   /** The most that one order gets. */
   depthLots = Infinity;
+  forgetsUntradedOrders = false;
   readonly orders = new Map<string, ExchangeOrder>();
   readonly portfolio: Portfolio;
   readonly best = vi
     .spyOn(ExchangeMarket.prototype, "bestTicks")
     .mockImplementation((side) => (side === Side.buy ? 600_000 : 601_000));
   readonly submit = vi.fn<Connector["submit"]>((request) => Promise.resolve(this.execute(request)));
-  readonly cancel = vi.fn<() => void>(() => void (this.hasStop = false));
+  readonly submitStop = vi.fn<Connector["submit"]>((request) => Promise.resolve(this.rest(request)));
+  readonly cancel = vi.fn<() => void>(() => {
+    this.hasStop = false;
+    this.stopsPutBack = [];
+  });
+  readonly #sign: number;
   readonly #filters: Partial<InstrumentFilters>;
   readonly #terms;
 
   constructor(lots: number, filters: Partial<InstrumentFilters> = {}, { isBroker = false } = {}) {
+    this.#sign = Math.sign(lots);
     this.#filters = filters;
     this.#terms = lineWith({}, { filters, isBroker }).terms;
     this.portfolio = new Portfolio({ listing: this.#terms.options.listing, subAccounts: ["agent"] });
@@ -95,7 +107,20 @@ class LeftAccount {
     return this.trade(side === "buy" ? lots : -lots, clientOrderId);
   }
 
+  rest(request: ExchangeOrderRequest): ExchangeOrder {
+    expect(this.orders.has(request.clientOrderId), "an id is used once").toBe(false);
+    const stop = { ...request, orderId: request.clientOrderId, filledQty: "0", status: "open", isStop: true } as const;
+    this.orders.set(stop.clientOrderId, stop);
+    this.stopsPutBack.push(stop);
+    return stop;
+  }
+
   close(): ReturnType<PositionCloser["close"]> {
+    const unfinished = this.journaledStops.map(({ distance, qtyLots }, place) => {
+      const stop = { triggerTicks: 10 * (60_000 - this.#sign * distance), targetTicks: 700_000 };
+      const side = this.#sign > 0 ? Side.sell : Side.buy;
+      return { plan: { market: 0, side, qtyLots, stop }, clientOrderId: `alpha-${place + 1}-0` };
+    });
     const parts = {
       spec: SPEC,
       feed: FEED,
@@ -107,7 +132,7 @@ class LeftAccount {
         entries: 1,
         lastPrices: new Map([[0, 600_000]]),
         fillsSinceNs: () => 0,
-        orders: { unfinished: [{ plan: { market: 0, stop: {} }, clientOrderId: "alpha-1-0" }] },
+        orders: { unfinished },
       },
     };
     return new PositionCloser(parts as unknown as ConstructorParameters<typeof PositionCloser>[0], 0).close();
@@ -117,14 +142,18 @@ class LeftAccount {
     const stop = { ...FILL, clientOrderId: STOP_ID, filledQty: "0", status: "open", isStop: true } as const;
     return {
       arrivalMs: 2_000,
-      submit: this.submit,
+      forgetsUntradedOrders: this.forgetsUntradedOrders,
+      submit: (request) => (request.stop ? this.submitStop(request) : this.submit(request)),
       synchronize: () => Promise.resolve(),
-      openOrders: () => Promise.resolve([{ ...stop, clientOrderId: "by hand" }, ...(this.hasStop ? [stop] : [])]),
+      openOrders: () =>
+        Promise.resolve([{ ...stop, clientOrderId: "by hand" }, ...(this.hasStop ? [stop] : []), ...this.stopsPutBack]),
       cancel: () => Promise.resolve(this.cancel()).then(() => stop),
       fills: (_symbol, query) => Promise.resolve("sinceMs" in query ? this.fills : []),
       // An exchange may keep stops apart from other orders.
-      order: ({ clientOrderId = "", isStop = false }) =>
-        Promise.resolve(isStop === (clientOrderId === STOP_ID) ? this.orders.get(clientOrderId) : undefined),
+      order: ({ clientOrderId = "", isStop = false }) => {
+        const order = this.orders.get(clientOrderId);
+        return Promise.resolve(isStop === (clientOrderId === STOP_ID || order?.isStop === true) ? order : undefined);
+      },
       holdings: () => {
         const qty = qtyOf(this.lots);
         const positions = [{ symbol: BTC.symbol, qty, entryPrice: "60000" }];
@@ -160,7 +189,7 @@ describe.each([
   { name: "coins", sign: 1, filters: {}, side: "sell", price: "57000.0" },
 ])("closing $name", ({ sign, filters, side, price }) => {
   const keepsStop = filters === CONTRACT;
-  const warning = keepsStop ? "" : ". It has NO STOP at the exchange";
+  const warning = keepsStop ? "" : ". Its stop is back at the exchange";
   const open = (more = {}): LeftAccount => new LeftAccount(sign * 100, { ...filters, ...more });
   const result = (closedLots: number, leftLots: number, problem?: string) => ({
     venue: "X",
@@ -223,7 +252,18 @@ describe.each([
     });
     expect((await account.close()).problem).toMatch(/^the fate of order f0\w+ is unknown/);
     expect(account.submit).toHaveBeenCalledOnce();
+    expect(account.submitStop).not.toHaveBeenCalled();
   });
+
+  test.each([true, false])(
+    "goes on after a lost order only if the exchange forgets untraded ones: %s",
+    async (isGone) => {
+      const account = open();
+      account.forgetsUntradedOrders = isGone;
+      account.submit.mockResolvedValueOnce(undefined);
+      expect((await account.close()).closed).toBe(qtyOf(isGone ? sign * 100 : 0));
+    },
+  );
 
   test("counts again after a refusal, since the owner may have been faster", async () => {
     const account = open();
@@ -245,7 +285,7 @@ describe.each([
 
   test("sends no order that breaks a filter", async () => {
     expect(await open({ maxPrice: "1" }).close()).toEqual(
-      result(0, 100, `the order would be refused as invalidPrice${warning}`),
+      result(0, 100, `the order would be refused as invalidPrice${keepsStop ? "" : NO_STOP}`),
     );
   });
 
@@ -288,6 +328,80 @@ describe.each([
     const account = open();
     account.trade(sign * lots);
     expect(await account.close()).toEqual(result(closedLots, 0));
+  });
+});
+
+describe.each([
+  { name: "coins", sign: 1, filters: {} },
+  { name: "a long contract", sign: 1, filters: CONTRACT },
+  { name: "a short contract", sign: -1, filters: CONTRACT },
+])("beside the owner's lots, a flatten that leaves 60 lots of $name", ({ sign, filters }) => {
+  const stopAt = (distance: number, lots: number) => ({
+    side: sign > 0 ? "sell" : "buy",
+    qty: qtyOf(lots),
+    trigger: (60_000 - sign * distance).toFixed(1),
+  });
+  const restingIn = ({ stopsPutBack }: LeftAccount) =>
+    stopsPutBack.map(({ side, qty, price }) => ({ side, qty, trigger: price }));
+  function thinAccount(): LeftAccount {
+    const account = new LeftAccount(sign * 100, filters);
+    account.lots += sign * 500;
+    account.depthLots = 0;
+    account.submit.mockImplementationOnce(({ clientOrderId }) =>
+      Promise.resolve(account.trade(-sign * 40, clientOrderId)),
+    );
+    return account;
+  }
+
+  test("puts a stop back for those, and one that is repeated cancels it", async () => {
+    const account = thinAccount();
+    for (let flatten = 0; flatten < 2; flatten++) {
+      expect((await account.close()).problem).toMatch(/Its stop is back at the exchange$/);
+      expect(restingIn(account)).toEqual([stopAt(6_000, 60)]);
+    }
+    expect(account.submitStop.mock.calls[0][0].stop).toEqual({ triggerPrice: stopAt(6_000, 60).trigger });
+    account.depthLots = Infinity;
+    expect((await account.close()).problem).toBeUndefined();
+    expect([account.lots, account.stopsPutBack]).toEqual([sign * 500, []]);
+  });
+
+  test("counts the fill of that stop before the exchange lists it", async () => {
+    const account = thinAccount();
+    await account.close();
+    const [stop] = account.stopsPutBack.splice(0);
+    account.orders.set(stop.clientOrderId, { ...stop, filledQty: stop.qty, status: "filled" });
+    account.lots -= sign * 60;
+    account.depthLots = Infinity;
+    expect([(await account.close()).problem, account.lots]).toEqual([undefined, sign * 500]);
+  });
+
+  test.each([
+    { refusals: 0, stops: [stopAt(1_000, 50), stopAt(2_000, 10)], text: "Its stop is back" },
+    { refusals: 1, stops: [stopAt(2_000, 30), stopAt(3_000, 20)], text: "A part of it has NO STOP" },
+    { refusals: 3, stops: [], text: "It has NO STOP" },
+  ])(
+    "takes the nearest stops that the exchange accepts, after $refusals refusals",
+    async ({ refusals, stops, text }) => {
+      const account = thinAccount();
+      account.journaledStops = [
+        { distance: 2_000, qtyLots: 30 },
+        { distance: 1_000, qtyLots: 50 },
+        { distance: 3_000, qtyLots: 20 },
+      ];
+      for (let refusal = 0; refusal < refusals; refusal++) account.submitStop.mockRejectedValueOnce(REFUSED);
+      expect((await account.close()).problem).toContain(`. ${text} at the exchange`);
+      expect(restingIn(account)).toEqual(stops);
+    },
+  );
+
+  test("finds the stop of a lost answer, and sends no second one", async () => {
+    const account = thinAccount();
+    account.submitStop.mockImplementation((request) => {
+      account.rest(request);
+      return Promise.reject(UNANSWERED);
+    });
+    expect((await account.close()).problem).toContain("Its stop is back");
+    expect(restingIn(account)).toEqual([stopAt(6_000, 60)]);
   });
 });
 

@@ -10,14 +10,14 @@ import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { ExchangeOrder, ExchangeOrderRequest } from "../../connectors/connector.ts";
-import { ConnectorError } from "../../connectors/connector.ts";
 import { cancelUntilClear, persistently } from "../exchange-link/cancel-at-exchange.ts";
 import type { ExchangeAccess } from "../exchange-link/exchange-access.ts";
 import { ExchangeMarket } from "../exchange-link/exchange-market.ts";
 import { PriceBands } from "../exchange-link/price-bands.ts";
 import type { TallyParts } from "./position-tally.ts";
 import { PositionTally } from "./position-tally.ts";
+import { type Cover, putStopsBack } from "./put-stops-back.ts";
+import { sendOnce, UnknownFate } from "./send-once.ts";
 
 /** How far beyond the market's price it trades, if the exchange's band allows that. */
 const SLIPPAGE = 0.05;
@@ -25,6 +25,11 @@ const SLIPPAGE = 0.05;
 const MISSES_MAX = 5;
 const PRICE_MS = 10_000;
 const PAUSE_MS = 250;
+const COVER_TEXTS: Readonly<Record<Cover, string>> = {
+  none: "It has NO STOP at the exchange",
+  part: "A part of it has NO STOP at the exchange",
+  all: "Its stop is back at the exchange",
+};
 
 export interface ClosedPosition {
   readonly venue: string;
@@ -79,10 +84,10 @@ export class PositionCloser {
   /** @param keptLots they stay, because they offset a position that cannot be closed */
   async close(keptLots: Lots = 0): Promise<ClosedPosition> {
     this.#keptLots = keptLots;
-    const { spec, explain } = this.#parts;
+    const { spec } = this.#parts;
     const problem = await this.#close().then(
       () => undefined,
-      (error: unknown) => `${explain(error)}${this.#isUnprotected ? ". It has NO STOP at the exchange" : ""}`,
+      (error: unknown) => this.#giveUp(error),
     );
     this.#feed?.end();
     const [closed, left] = [this.#closedLots, this.#leftLots].map((lots) =>
@@ -91,10 +96,25 @@ export class PositionCloser {
     return { venue: spec.name, symbol: this.#symbol, closed, left, problem };
   }
 
+  /** Protects what is left, if its stops were canceled. @returns the problem, and how the position stands */
+  async #giveUp(error: unknown): Promise<string> {
+    const problem = this.#parts.explain(error);
+    const rules = this.#rules;
+    if (!this.#isUnprotected || rules === undefined) return problem;
+    // A stop for lots that are gone would sell the owner's.
+    if (error instanceof UnknownFate) return `${problem}. ${COVER_TEXTS.none}`;
+    const cover = await putStopsBack(this.#parts, this.#tally, rules).catch((): Cover => "none");
+    return `${problem}. ${COVER_TEXTS[cover]}`;
+  }
+
+  get #rules(): MarketRules | undefined {
+    return this.#parts.terms.rules.find(({ market }) => market === this.#market);
+  }
+
   /** Reads what is left. @throws {Error} if that cannot be traded */
   async #look(): Promise<MarketRules> {
     const { terms } = this.#parts;
-    const rules = terms.rules.find(({ market }) => market === this.#market);
+    const rules = this.#rules;
     if (rules === undefined) throw new Error("the exchange does not list it");
     this.#leftLots = await persistently(() => this.#tally.heldLots());
     if (this.#leftLots === 0) return rules;
@@ -138,13 +158,17 @@ export class PositionCloser {
 
   async #cancelStops(): Promise<void> {
     const { connector, terms } = this.#parts;
-    const { resting } = await cancelUntilClear(connector, [this.#symbol], (order) => terms.isOurs(order));
+    const { resting } = await cancelUntilClear(
+      connector,
+      [this.#symbol],
+      (order) => terms.isOurs(order) || terms.isOfFlatten(order),
+    );
     if (resting > 0) throw new Error("its stop cannot be canceled");
     this.#isUnprotected = true;
   }
 
   async #trade(rules: MarketRules): Promise<void> {
-    const { terms, explain } = this.#parts;
+    const { connector, terms, explain } = this.#parts;
     const market = this.#market;
     const bands = new PriceBands(this.#parts, (_market, side) => this.#feed?.bestTicks(side) ?? 0, this.#parts.spec);
     let problem = `nobody takes it within ${100 * SLIPPAGE}% and the exchange's band`;
@@ -177,7 +201,8 @@ export class PositionCloser {
       bands.doubt(market);
       const request = terms.requestOf({ ...order, limitTicks: await bands.limitOf(order) });
       if (typeof request === "string") throw new Error(`the order would be refused as ${request}`);
-      const outcome = await this.#send({ ...request, clientOrderId: this.#tally.nextId });
+      const outcome = await sendOnce(connector, { ...request, clientOrderId: this.#tally.nextId });
+      if (!(outcome instanceof Error)) this.#tally.orders++;
       const filledLots = outcome instanceof Error ? 0 : terms.orderOf(outcome).filledLots;
       this.#closedLots += sign * filledLots;
       this.#leftLots -= sign * filledLots;
@@ -188,28 +213,6 @@ export class PositionCloser {
       const heldLots = await persistently(() => this.#tally.heldLots());
       this.#leftLots = sign * Math.max(0, Math.min(sign * heldLots, sign * this.#leftLots));
     }
-  }
-
-  /** @returns the ended order, or why there is none @throws {Error} if its fate stays unknown: another might sell too much */
-  async #send(request: ExchangeOrderRequest): Promise<ExchangeOrder | Error> {
-    const { connector } = this.#parts;
-    const answer = await connector.submit(request).catch((error: unknown) => error as Error);
-    if (answer instanceof ConnectorError && answer.outcome !== "unknown") {
-      await sleep(Math.min(answer.retryAfterMs, PRICE_MS));
-      return answer;
-    }
-    const untilMs = performance.now() + connector.arrivalMs;
-    let order = answer instanceof Error ? undefined : answer;
-    while (order === undefined || order.status === "open") {
-      await sleep(PAUSE_MS);
-      const isLate = performance.now() > untilMs;
-      order = await persistently(() => connector.order(request));
-      if (isLate && order === undefined && answer instanceof Error) return answer;
-      if (isLate && (order?.status ?? "open") === "open")
-        throw new Error(`the fate of order ${request.clientOrderId} is unknown`);
-    }
-    this.#tally.orders++;
-    return order;
   }
 
   async #bestTicks(): Promise<Ticks> {
