@@ -171,7 +171,7 @@ describe.each([
   const RANGE = { side, qtyLots: 10_000, priceTicks: 250_000 - sign * 100, postOnly: "reject" } as const;
 
   async function deposited(...orders: NewOrder[]) {
-    const bench = await setUp("uniswap-v3-500");
+    const bench = await setUp("uniswap-v3-500", { sellsHoldings: true });
     const { rig, chain, market, pooled } = bench;
     const { WETH, USDC } = market.tokens;
     for (const { address } of [WETH, USDC])

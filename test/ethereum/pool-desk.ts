@@ -35,6 +35,7 @@ interface PoolOptions {
   readonly base?: string;
   readonly limit?: string;
   readonly hasWeth?: boolean;
+  readonly sellsHoldings?: boolean;
   /** Of the transactions in a block. */
   readonly order?: "fifo" | "fees";
   /** Runs before the desk starts. */
@@ -44,7 +45,13 @@ interface PoolOptions {
 /** Pools, a wallet behind a proxy, and a desk that has not started. */
 export async function startPoolChain(
   exchange: string,
-  { base = ETHUSD, limit = "grossExposureMax, value: 6000", hasWeth = true, order = "fifo" }: PoolOptions = {},
+  {
+    base = ETHUSD,
+    limit = "grossExposureMax, value: 6000",
+    hasWeth = true,
+    order = "fifo",
+    sellsHoldings,
+  }: PoolOptions = {},
 ): Promise<PoolChain> {
   const rig = new LiveDesk(`
 version: 1
@@ -57,7 +64,7 @@ venues:
     instruments: [{ ${base}, quote: USDC, tick: 0.01, lot: 0.0001 }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
 desks:
-  - { name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: ${limit} }] }
+  - { name: alpha, reconcileEvery: 1s, ${sellsHoldings === true ? "sellsHoldings: true," : ""} cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: ${limit} }] }
 `);
   vi.stubEnv("TRADESWARM_KEY_FILE", rig.folder.file("keys"));
   const chain = await LocalChain.start({ order });

@@ -44,11 +44,11 @@ test("an exit that was revived and then undone raises its alert again", async ()
 test.each([
   [true, 0, ["denied as freeBalance"]],
   [false, -2, []],
-])("with sellsHoldings: false %s, a sale of the wallet's own coins leaves %i", async (isLongOnly, held, refusals) => {
+])("with the default terms (%s), a sale of the wallet's own coins leaves %i", async (isLongOnly, held, refusals) => {
   const stage = new ModelStage({ agents: 1, isLongOnly });
   stage.puppet.calls.push((agent, market) => agent.submit(market, { side: "sell", qty: 2, orderType: "market" }));
   await stage.until(() => stage.puppet.haveAllCalled(1));
   await stage.block();
   expect([(await stage.look()).held, stage.puppet.refusals]).toEqual([held, refusals]);
-  expect(stage.said.join().includes("agents may sell them")).toBe(!isLongOnly);
+  expect(stage.said.join().includes("only if the desk has sellsHoldings: true")).toBe(isLongOnly);
 });

@@ -27,7 +27,7 @@ export function poolNotices({ venues, markets }: DeskListing, sellsHoldings: boo
     const bound = `${swaps.exitSlippageMillionths / 10_000}%`;
     const stops = `no stop rests at the pools of ${name}: stops, take-profits and limit orders wait at the desk, and work only while it runs. An exit may trade up to ${bound} worse than the pool's price for its size`;
     const sales =
-      sellsHoldings === undefined ? ", and agents may sell them unless the desk has sellsHoldings: false" : "";
+      sellsHoldings === undefined ? ", and agents may sell them only if the desk has sellsHoldings: true" : "";
     const coins = `coins in the wallet that no strategy has bought also count in the loss limits of ${name} and of the portfolio${sales}`;
     return swaps.mayReorganise ? [stops, coins] : stops;
   });

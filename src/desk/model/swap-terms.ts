@@ -9,6 +9,8 @@ export interface SwapTerms {
   readonly exitSlippageMillionths: number;
   /** The usual time between two blocks. */
   readonly blockNs: Nanos;
+  /** Whether the account is a wallet, on paper or live, and not one on a simulation's chain. */
+  readonly hasWallet: boolean;
   /** Whether a reorganisation can undo a swap, or revive one that has failed. */
   readonly mayReorganise: boolean;
 }

@@ -92,7 +92,7 @@ export interface RiskDesk {
   readonly realJumps: Set<number>;
   /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
-  /** Whether agents may sell coins of a real spot account that they have not bought. Left out, they may only in a pool. */
+  /** Whether agents may sell coins of a spot account or a wallet that they have not bought. Left out, only in a simulation. */
   readonly sellsHoldings: boolean | undefined;
   /** Whether it answers only for its own orders, coins and budget on a real account. */
   readonly sharesAccount: boolean;
@@ -181,9 +181,10 @@ function openBudget(units: Units | undefined, shares: Budget["shares"]): Budget 
 /** Whether an agent can sell no more in a market than it holds. */
 export function sellsOwnCoinsOnly({ rules, sellsHoldings, funds, listing }: RiskDesk, market: number): boolean {
   const { venue, listed, swaps } = listing.markets[market];
-  const isForbidden =
-    swaps === undefined ? rules[market]?.kind === "spot" && sellsHoldings !== true : sellsHoldings === false;
-  return isForbidden && funds.credit(venue, listed.baseAsset) === 0;
+  const hasCoins = swaps !== undefined || rules[market]?.kind === "spot";
+  const isSimulatedPool = swaps?.hasWallet === false;
+  const maySellOthers = sellsHoldings ?? isSimulatedPool;
+  return hasCoins && !maySellOthers && funds.credit(venue, listed.baseAsset) === 0;
 }
 
 /** Whether others may hold a market's coins beside the desk. A contract has one position for all, so it cannot be shared. */

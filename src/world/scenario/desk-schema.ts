@@ -126,7 +126,7 @@ export const desk = z
       .boolean()
       .optional()
       .describe(
-        "Whether its agents may sell coins of a live spot account that they have not bought; if left out, only in a pool",
+        "Whether its agents may sell coins of a spot account or a wallet that they have not bought; if left out, only in a simulation",
       ),
     sharesAccount: z
       .boolean()

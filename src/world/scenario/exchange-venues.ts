@@ -87,6 +87,7 @@ export function swapTermsOf(venue: Scenario["venues"][number]): SwapTerms | unde
     exitSlippageMillionths: Math.round(100 * exitSlippageBps),
     blockNs: localChain?.blockTime ?? ETHEREUM_BLOCK_NS,
     // On paper a venue keeps its wallet, and loses its exchange.
+    hasWallet: wallet !== undefined,
     mayReorganise: exchange !== undefined,
   };
 }

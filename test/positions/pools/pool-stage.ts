@@ -65,7 +65,7 @@ export class PoolPuppet {
 
 export function poolScenario({ agents, collar, isLongOnly }: Omit<PoolCase, "steps">, file: string): string {
   const limits = collar === undefined ? "" : `{ scope: portfolio, limit: collarMax, value: ${collar}% }`;
-  const holdings = isLongOnly === true ? "sellsHoldings: false," : "";
+  const holdings = isLongOnly === true ? "" : "sellsHoldings: true,";
   return `
 version: 1
 name: pool

@@ -25,7 +25,7 @@ export interface PoolCase {
   readonly agents: number;
   /** In per cent. */
   readonly collar?: number;
-  /** Whether the desk has `sellsHoldings: false`. */
+  /** Whether the desk keeps its default, and so has no `sellsHoldings: true`. */
   readonly isLongOnly?: boolean;
   /** Each begins flat, and ends flat. */
   readonly steps: readonly { readonly entry: Entry; readonly acts: readonly PoolAct[] }[];
