@@ -114,6 +114,8 @@ export interface DeskOptions {
   /** Whether its accounts are on paper, so that no feed shows its orders. */
   readonly isPaper?: boolean | undefined;
   readonly journal: DeskJournal;
+  /** The folder of a desk that has a process of its own. The commands in its refusals name it. */
+  readonly folder?: string | undefined;
   /** The topics that connect its agents to the rest of the run. */
   readonly topics: Topics;
   readonly peers: PeerRouter;

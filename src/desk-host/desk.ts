@@ -127,6 +127,7 @@ export class Desk {
       listing,
       reportingAsset,
       write,
+      folder: options.folder,
       remembered: () => this.memory.entries(),
       followsAccounts: listing.markets.every(({ listed }) => listed.instrument.isExternal === true),
     });

@@ -46,7 +46,9 @@ test("a start in shadow holds until a switch, a breaker flattens, and only a des
 
   place.write("buyer.js", buyer({ state: "shadow" }));
   const second = paper();
-  await second.waitForLog("buyer is enabled since a switch by operator, which holds against its state: shadow");
+  await second.waitForLog(
+    "buyer is enabled since a switch by operator, which holds against its state: shadow. Change that with: tradeswarm switch buyer shadow --desk ",
+  );
   expect(await stop(second)).toContain("this start lacks what the last one had: some of monitor.breakers");
 });
 

@@ -256,7 +256,9 @@ test("a desk goes on with more agents, and not without one that has something le
   place.write("less.yaml", agentsOf("newcomer"));
   const { code, stderr } = await live("sigma", "desks/sigma", "less.yaml").ended;
   expect(code).toBe(2);
-  expect(stderr).toMatch(/removed agents still have positions .*\n {2}of-sigma-1: it holds \d+ ACME at XSIM/);
+  expect(stderr).toMatch(
+    /removed agents still have positions .*--of NAME --desk \S+\).*\n {2}of-sigma-1: it holds \d+ ACME at XSIM/,
+  );
 });
 
 test.each([

@@ -1,5 +1,6 @@
 // What a restart says about a strategy's state and the guards that its file has changed.
-import type { StrategySwitches } from "../../desk/strategies/strategy-switches.ts";
+import type { Desk } from "../../desk-host/desk.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 
 const CRITERIA = ["loss", "fillRate", "slippage", "errorRate"] as const;
@@ -28,14 +29,12 @@ export function changedGuardWarnings(last: DeskSpec, next: DeskSpec): string[] {
 }
 
 /** A switch outlasts restarts, so a strategy may trade although it is stated to be in shadow. */
-export function switchedWarnings(
-  { strategies }: DeskSpec,
-  names: readonly string[],
-  switches: StrategySwitches,
-): string[] {
+export function switchedWarnings({ strategies }: DeskSpec, desk: Desk): string[] {
+  const { roster, folder } = desk.options;
   return strategies.flatMap(({ name, state }) => {
-    const last = switches.lastOf(names.indexOf(name));
+    const last = desk.strategies.switches.lastOf(roster.strategies.indexOf(name));
     if (state === "enabled" || last === undefined || last.to === state) return [];
-    return `${name} is ${last.to} since a switch by ${last.by}, which holds against its state: ${state}. tradeswarm switch changes that`;
+    const command = withDesk(`tradeswarm switch ${name} ${state}`, folder);
+    return `${name} is ${last.to} since a switch by ${last.by}, which holds against its state: ${state}. Change that with: ${command}`;
   });
 }

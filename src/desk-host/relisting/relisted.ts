@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
+import { withDesk } from "../../desk/model/block-kinds.ts";
 import type { AheadGrant } from "../../desk/model/entries/ahead-entry.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
@@ -24,6 +25,8 @@ export interface Relisting {
   readonly reportingAsset: number;
   /** Whether the desk adopts the balances that it finds, as at its first start, without counting them as profit. */
   readonly reopens: boolean;
+  /** The desk's folder, for the commands in a refusal. */
+  readonly folder?: string | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -34,15 +37,15 @@ type Entry<Kind extends DeskEntry["kind"]> = Extract<DeskEntry, { kind: Kind }>;
  * @throws {UserError} if an agent has a position or an order in a market that is gone
  */
 export function relisted(relisting: Relisting): DeskEntry[] {
-  const { change, entries, identity } = relisting;
+  const { change, entries, identity, folder } = relisting;
   const problems = commitmentsOf(entries, journaledMarkets(identity))
     .filter(({ agent, market }) => agent !== HOUSE && change.markets[market] === undefined)
     .map(({ agent, message }) => ({ path: identity.agents[agent], message }));
   if (problems.length > 0)
     throw new UserError(
       "removed instruments still have positions or orders: bring them back, close what is there " +
-        "(tradeswarm kill --grade flatten --scope instrument --of SYMBOL), and take them out then. " +
-        "For a coin that no longer trades, use tradeswarm give-up SYMBOL",
+        `(${withDesk("tradeswarm kill --grade flatten --scope instrument --of SYMBOL", folder)}), and take them out then. ` +
+        `For a coin that no longer trades, use ${withDesk("tradeswarm give-up SYMBOL", folder)}`,
       { problems },
     );
   return entries.flatMap((entry) => translated(entry, relisting));

@@ -21,6 +21,8 @@ export interface DeskIdentityOptions {
   readonly remembered: () => Iterable<DeskEntry>;
   /** Whether it trades at real exchanges, where a stop or a person may have closed a position while the desk was away. */
   readonly followsAccounts?: boolean;
+  /** The desk's folder, for the command in a refusal. */
+  readonly folder?: string | undefined;
   /** Appends to the journal. */
   readonly write: (entry: IdentityEntry) => number;
 }
@@ -82,9 +84,9 @@ export class DeskIdentity implements DurableStage {
 
   /** @throws {UserError} if removed agents still have positions or orders, and no exchange can have closed them */
   takeOver(): void {
-    const { roster, write, followsAccounts } = this.#options;
+    const { write, followsAccounts } = this.#options;
     const left = this.#leftBehind();
-    if (left.length > 0 && followsAccounts !== true) throw refusalOf(left, roster);
+    if (left.length > 0 && followsAccounts !== true) throw refusalOf(left, this.#options);
     if (left.length > 0) this.#removals = { sinceNs: undefined };
     if (JSON.stringify(this.#written) === JSON.stringify(this.#own)) return;
     this.#written = this.#own;
@@ -101,10 +103,9 @@ export class DeskIdentity implements DurableStage {
     const left = this.#leftBehind();
     if (left.length === 0) this.#removals = undefined;
     if (left.length === 0 || waitedNs < LOOK_NS) return;
-    const { roster } = this.#options;
-    if (!left.some(isInDoubt)) throw refusalOf(left, roster);
+    if (!left.some(isInDoubt)) throw refusalOf(left, this.#options);
     if (waitedNs >= PATIENCE_NS)
-      throw refusalOf(left, roster, "the exchange has not confirmed what it holds, and by the journal ");
+      throw refusalOf(left, this.#options, "the exchange has not confirmed what it holds, and by the journal ");
   }
 
   #leftBehind(): readonly Commitment[] {

@@ -1,5 +1,6 @@
 import { decimalGrid, formatOnGrid } from "../../core/decimal.ts";
 import { type Problem, UserError } from "../../core/errors.ts";
+import { withDesk } from "../model/block-kinds.ts";
 import type { AheadGrant } from "../model/entries/ahead-entry.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Roster } from "../model/roster.ts";
@@ -15,12 +16,16 @@ const FREQTRADE_HINT =
  * and still apply if they return.
  * @param doubt begins the message if only the journal says so
  */
-export function refusalOf(left: readonly Commitment[], roster: Roster, doubt = ""): UserError {
+export function refusalOf(
+  left: readonly Commitment[],
+  { roster, folder }: { readonly roster: Roster; readonly folder?: string | undefined },
+  doubt = "",
+): UserError {
   const problems = left.map(({ agent, message }) => ({ path: roster.agents[agent], message }));
   const advice =
-    handlerAdvice(problems, roster) ??
+    handlerAdvice(problems, roster, folder) ??
     "removed agents still have positions or orders: bring them back, close what they have " +
-      "(tradeswarm kill --grade flatten --scope agent --of NAME), and take them out then";
+      `(${flattenCommand("NAME", folder)}), and take them out then`;
   return new UserError(doubt + advice, { problems });
 }
 
@@ -31,6 +36,7 @@ export function refusalOf(left: readonly Commitment[], roster: Roster, doubt = "
 export function handlerAdvice(
   problems: readonly Problem[],
   { agents, strategies, former }: Roster,
+  folder?: string,
 ): string | undefined {
   const present = agents.filter((_, agent) => !former.has(agent));
   for (const strategy of strategies) {
@@ -42,11 +48,15 @@ export function handlerAdvice(
     return (
       `${strategy} has changed ${edit}, which makes it another agent, but ${before} still has positions or orders: ` +
       "undo that edit and start it again, wait until it is flat or close what it has " +
-      `(tradeswarm kill --grade flatten --scope agent --of ${before}), and make the edit then` +
+      `(${flattenCommand(before, folder)}), and make the edit then` +
       (before === ofOnBars ? "" : FREQTRADE_HINT)
     );
   }
   return undefined;
+}
+
+function flattenCommand(agent: string, folder: string | undefined): string {
+  return withDesk(`tradeswarm kill --grade flatten --scope agent --of ${agent}`, folder);
 }
 
 export interface Commitment {

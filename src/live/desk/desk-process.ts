@@ -226,7 +226,7 @@ export class DeskProcess {
         unmade[group] = whyCodeIsOff(error);
         return unmade[group];
       };
-      const parts = { ...options, journal, isolation, onUnmade, openVenue: venues.openVenue };
+      const parts = { ...options, journal, folder: folder.path, isolation, onUnmade, openVenue: venues.openVenue };
       let desk = prepareDesk(scenario, parts);
       const { opened } = journal;
       const relisting = opened && venues.relistingFor?.(desk, opened);

@@ -63,7 +63,9 @@ test.concurrent.each(SUBJECTS)(
     await valued(rig);
     const [resting, money] = [await stops(), moneyOf(rig)];
     expect(Number(money[1])).toBeGreaterThan(20);
-    await expect(restart(rig, ["BTCUSDT"])).rejects.toThrow("removed instruments still have positions");
+    await expect(restart(rig, ["BTCUSDT"])).rejects.toThrow(
+      new RegExp(`^removed instruments still have positions .* --desk ${rig.folder.path}`),
+    );
 
     // On spot the account's bitcoins come into view here, and go again below.
     rig.exchange.inject(`grid symbol=ETHUSDT tick=0.01 lot=${lot} on=${subject.product}`);

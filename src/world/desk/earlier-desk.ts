@@ -67,6 +67,7 @@ export function carriedOver({ from, to, opened, reopens, log }: CarryOver): Desk
     identity: opened,
     reportingAsset: from.options.reportingAsset,
     reopens: reopens || change.hasOtherMarkets,
+    folder: to.options.folder,
     log,
   });
   for (const { number, listed } of change.from.markets)
