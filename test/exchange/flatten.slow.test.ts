@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from "vitest";
 import { killCommand } from "../../src/cli/operate/kill-command.ts";
 import { holdingsOf } from "../../src/live/desk/holdings-status.ts";
 import { exchangeContactOf, writeContact } from "../../src/live/desk/venue-contact.ts";
+import { journaledLines, journaledStatus } from "../../src/live/halt/journaled-status.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 
@@ -82,7 +83,7 @@ describe.each([
   });
 });
 
-test("a failed flatten of coins puts their stop back, and the next desk cancels it and sells them", async () => {
+test("an interrupted flatten of coins puts their stop back, and the next desk cancels it and sells them", async () => {
   const rig = await ConnectedDesk.open({ exchange: "binance", product: "spot" });
   rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 1s");
   await rig.start();
@@ -95,8 +96,18 @@ test("a failed flatten of coins puts their stop back, and the next desk cancels 
   await rig.other("BUY", "1", "2820");
 
   using out = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const statusText = () => journaledLines(journaledStatus(rig.folder)).join("\n");
+  let statusMeanwhile = "";
+  using log = vi.spyOn(process.stderr, "write").mockImplementation((text) => {
+    if (!String(text).includes("closed 0.0300, closing 0.0699")) return true;
+    statusMeanwhile = statusText();
+    return process.emit("SIGTERM");
+  });
   expect(await killCommand({ grade: "flatten", scope: "portfolio", desk: rig.folder.path })).toBe(1);
-  expect(out.mock.calls.join("")).toContain("Its stop is back at the exchange");
+  log.mockRestore();
+  expect(statusMeanwhile).toContain("not ended, with at most 0.0699 left in all. It may have NO STOP");
+  for (const text of [out.mock.calls.join(""), statusText()])
+    expect(text).toContain("the flatten was interrupted. Its stop is back at the exchange");
   const stops = await rig.read("openOrders");
   expect(stops.map(({ side, origQty, stopPrice }) => [side, Number(origQty), Number(stopPrice)])).toEqual([
     ["SELL", 0.0699, 2_700],
@@ -108,5 +119,8 @@ test("a failed flatten of coins puts their stop back, and the next desk cancels 
   rig.flatten();
   await eventually(() => expect(rig.desk.path.portfolio.positions[0].lots).toBe(0));
   expect(await rig.read("openOrders")).toEqual([]);
+  const { subAccounts, listing } = rig.desk.path.portfolio;
+  const [ofHouse, ofAgent] = subAccounts.map(({ fees }) => fees.of(listing.markets[0].listed.quoteAsset));
+  expect([ofHouse, ofAgent > 0n]).toEqual([0n, true]);
   expect(rig.log.join()).not.toContain("not the desk's");
 });

@@ -27,7 +27,8 @@ export function haltText({ venues, notLatched, peerNotHalted, flatten }: Outside
       spared === undefined
         ? `everything canceled, ${resting}`
         : `the desk's orders canceled, ${resting} besides ${plural(spared.stops, "stop")} and ${plural(spared.others, "order")} of others`;
-    const holder = halt.isShared === true ? "held by the whole account" : "held";
+    const when = flatten?.positions.some(({ closed }) => Number(closed) !== 0) === true ? " before the flatten" : "";
+    const holder = `${halt.isShared === true ? "held by the whole account" : "held"}${when}`;
     return `${halt.venue}: ${canceled}${held.length === 0 ? "" : `; ${holder}: ${held.join(", ")}`}`;
   });
   if (flatten !== undefined) lines.push(...flattenLines(flatten));

@@ -14,13 +14,15 @@ interface InterruptOptions {
   readonly orphanMs?: number;
   /** Whether a closed stdout stops it cleanly too, as a desk needs to cancel its orders. */
   readonly stopsWithReader?: boolean;
+  /** How long after the first signal another one is ignored. */
+  readonly repeatedMs?: number;
 }
 
 /**
  * Turns Ctrl-C into a signal: the first one stops the work cleanly, a second one ends the program. A program that was
  * started by another one of ours is also stopped when that one is gone.
  */
-export function onInterrupt({ orphanMs = 0, stopsWithReader = false }: InterruptOptions = {}): {
+export function onInterrupt({ orphanMs = 0, stopsWithReader = false, repeatedMs }: InterruptOptions = {}): {
   readonly signal: AbortSignal;
   readonly release: () => void;
 } {
@@ -32,7 +34,8 @@ export function onInterrupt({ orphanMs = 0, stopsWithReader = false }: Interrupt
   };
   const stop = (): void => {
     // A service manager signals both processes, so the child gets one signal twice. The supervisor does the counting.
-    if (!HAS_SUPERVISOR) release();
+    if (repeatedMs !== undefined) setTimeout(release, repeatedMs).unref();
+    else if (!HAS_SUPERVISOR) release();
     controller.abort();
   };
   const onOrphaned = (): void => void setTimeout(stop, orphanMs);

@@ -54,7 +54,7 @@ const table = {
   orderGivenUp: ["warning", "A strategy's order was not filled completely, and the desk has stopped trying."],
   accountChanged: [
     "warning",
-    "A strategy's position was changed from outside: by a trade by hand, a withdrawal or the exchange.",
+    "A strategy's position was changed from outside: by a flatten without the desk, a trade by hand, a withdrawal or the exchange.",
   ],
   positionRemains: [
     "warning",

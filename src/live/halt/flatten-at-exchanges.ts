@@ -6,11 +6,12 @@ import { accountDigestIn, accountsDigest, originUnixMsOf } from "../exchange-lin
 import { ExchangeTerms, isAtBroker } from "../exchange-link/exchange-terms.ts";
 import { askEach } from "../exchange-link/many-symbols.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
+import { KillLatch } from "../desk/kill-latch.ts";
 import type { ExchangeContact } from "../desk/venue-contact.ts";
 import type { VenueHalt } from "./cancel-session.ts";
-import { noteFlatten } from "./flatten-note.ts";
+import { FlattenNote } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
-import type { ClosedPosition } from "./position-closer.ts";
+import type { ClosedPosition, CloserOptions } from "./position-closer.ts";
 import { PositionCloser } from "./position-closer.ts";
 import { withLastListings } from "../exchange-link/last-listings.ts";
 import { PairedClosers } from "./paired-closers.ts";
@@ -25,14 +26,25 @@ export interface OutsideFlatten {
   readonly problems: readonly string[];
 }
 
-/**
- * Closes the positions of a desk that does not run.
- * @param halts by venue: the cancels of its other orders, which must come first
- */
+export interface FlattenOptions {
+  /** Ends a flatten early. It then protects what is left, as after a failure. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called when a flatten begins on a position, and after each fill that leaves some of it. */
+  readonly onProgress?: ((position: ClosedPosition) => void) | undefined;
+}
+
+interface AbsentDesk {
+  readonly desk: string;
+  readonly exchanges: readonly ExchangeContact[];
+  /** By venue: the cancels of its other orders, which must come first. */
+  readonly halts: readonly Promise<VenueHalt>[];
+}
+
+/** Closes the positions of a desk that does not run. */
 export async function flattenAtExchanges(
   folder: DeskFolder,
-  { desk, exchanges }: { readonly desk: string; readonly exchanges: readonly ExchangeContact[] },
-  halts: readonly Promise<VenueHalt>[],
+  { desk, exchanges, halts }: AbsentDesk,
+  { signal, onProgress }: FlattenOptions = {},
 ): Promise<OutsideFlatten> {
   let journal: JournaledBooks;
   try {
@@ -50,10 +62,22 @@ export async function flattenAtExchanges(
   );
   const { listing } = journal.portfolio;
   const reached = new Map(exchanges.map(({ name }) => [name, Promise.withResolvers<Closers | undefined>()]));
-  const paired = new PairedClosers(journal.pairs, async (market) => {
-    const closers = await reached.get(listing.venues[listing.markets[market].venue])?.promise;
-    return closers?.get(market);
-  });
+  const paired = new PairedClosers(
+    journal.pairs,
+    async (market) => {
+      const closers = await reached.get(listing.venues[listing.markets[market].venue])?.promise;
+      return closers?.get(market);
+    },
+    signal,
+  );
+  const note = new FlattenNote(folder, journal);
+  const options: CloserOptions = {
+    keepsStopsOff: new KillLatch(folder).hasCanceledStops,
+    onProgress: (position) => {
+      note.keep({ ...position, isUnfinished: true });
+      onProgress?.(position);
+    },
+  };
   const closeAt = async (
     { name, accountDigest }: ExchangeContact,
     venue: number,
@@ -68,9 +92,13 @@ export async function flattenAtExchanges(
         if (!journal.market.endsWith(accountsDigest(all)))
           return `${folder.journal} belongs to another exchange or account: check the keys`;
       }
-      const closers = closersOf(account, desk, journal);
+      const closers = closersOf(account, { desk, journal }, options);
       reached.get(name)?.resolve(closers);
-      return await askEach([...closers], ([market, closer]) => paired.close(market, closer));
+      return await askEach([...closers], async ([market, closer]) => {
+        const position = await paired.close(market, closer);
+        note.keep(position);
+        return position;
+      });
     } finally {
       await account.connector.close();
     }
@@ -81,7 +109,6 @@ export async function flattenAtExchanges(
   const outcomes = await Promise.all(closing);
   const positions = outcomes.filter((each) => typeof each !== "string").flat();
   const problems = outcomes.filter((each) => typeof each === "string");
-  if (problems.length < exchanges.length) noteFlatten(folder, journal, positions);
   return { positions, problems: [...new Set(problems)] };
 }
 
@@ -104,7 +131,11 @@ async function openAccount(spec: ExchangeContact, journal: JournaledBooks): Prom
   }
 }
 
-function closersOf(account: CheckedAccount, desk: string, journal: JournaledBooks): Closers {
+function closersOf(
+  account: CheckedAccount,
+  { desk, journal }: { readonly desk: string; readonly journal: JournaledBooks },
+  options: CloserOptions,
+): Closers {
   const { listing, subAccounts } = journal.portfolio;
   const ignore = (): void => undefined;
   const terms = new ExchangeTerms({
@@ -129,5 +160,5 @@ function closersOf(account: CheckedAccount, desk: string, journal: JournaledBook
   const markets = Array.from(terms.markets.values(), ({ number }) => number).filter(
     (market) => subAccounts.some(({ positions }) => positions[market].lots !== 0) || ordered.has(market),
   );
-  return new Map(markets.map((market) => [market, new PositionCloser(parts, market)]));
+  return new Map(markets.map((market) => [market, new PositionCloser(parts, market, options)]));
 }

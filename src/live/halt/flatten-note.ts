@@ -2,25 +2,44 @@ import { z } from "zod";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { readText, replaceFile } from "../desk/desk-folder.ts";
 import type { JournaledBooks } from "./journaled-books.ts";
-import type { ClosedPosition } from "./position-closer.ts";
 
 const FILE = "flatten.json";
 
-const position = z.object({ venue: z.string(), symbol: z.string(), left: z.string(), problem: z.string().optional() });
+const position = z.object({
+  venue: z.string(),
+  symbol: z.string(),
+  left: z.string(),
+  problem: z.string().optional(),
+  /** Set while the flatten works on it, and so also after the flatten was killed. */
+  isUnfinished: z.boolean().optional(),
+});
 const note = z.object({ market: z.string(), entries: z.number(), positions: z.array(position) });
 
 export type NotedPosition = z.output<typeof position>;
 
-/** Keeps the outcome of a flatten for `status`, since only the desk writes to the journal. */
-export function noteFlatten(
-  folder: DeskFolder,
-  { market, entries }: JournaledBooks,
-  positions: readonly ClosedPosition[],
-): void {
-  try {
-    replaceFile(folder.file(FILE), `${JSON.stringify({ market, entries, positions }, undefined, 2)}\n`);
-  } catch {
-    // A full disk must not hide the outcome. The kill reports it when it cannot write its latch.
+/** Keeps what flattens have done for `status`, since only the desk writes to the journal. */
+export class FlattenNote {
+  readonly #folder: DeskFolder;
+  readonly #books: JournaledBooks;
+  #positions: readonly NotedPosition[];
+
+  constructor(folder: DeskFolder, books: JournaledBooks) {
+    this.#folder = folder;
+    this.#books = books;
+    this.#positions = flattenedSince(folder, books);
+  }
+
+  /** Replaces what was noted of the same market. */
+  keep(latest: NotedPosition): void {
+    const { market, entries } = this.#books;
+    const others = this.#positions.filter(({ venue, symbol }) => venue !== latest.venue || symbol !== latest.symbol);
+    this.#positions = [...others, latest];
+    const text = JSON.stringify({ market, entries, positions: this.#positions }, undefined, 2);
+    try {
+      replaceFile(this.#folder.file(FILE), `${text}\n`);
+    } catch {
+      // A full disk must not stop a flatten. The kill reports it when it cannot write its latch.
+    }
   }
 }
 

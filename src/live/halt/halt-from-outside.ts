@@ -10,7 +10,7 @@ import type { VenueContact, DeskContact } from "../desk/venue-contact.ts";
 import { openSession } from "../session/open-session.ts";
 import type { VenueHalt } from "./cancel-session.ts";
 import { cancelEverything } from "./cancel-session.ts";
-import type { OutsideFlatten } from "./flatten-at-exchanges.ts";
+import type { FlattenOptions, OutsideFlatten } from "./flatten-at-exchanges.ts";
 import { raiseFence } from "../desk/fence.ts";
 import { askPeer } from "../standby/pair/ask-peer.ts";
 
@@ -28,7 +28,7 @@ export interface OutsideHalt {
   readonly flatten?: OutsideFlatten | undefined;
 }
 
-export interface OutsideHaltOptions {
+export interface OutsideHaltOptions extends FlattenOptions {
   readonly grade?: "halt" | "flatten";
   /** At an exchange: whether to cancel stops and other people's orders too. */
   readonly allOrders?: boolean | undefined;
@@ -61,7 +61,7 @@ export async function haltFromOutside(
   let flatten: OutsideFlatten | undefined;
   if (grade === "flatten" && contact !== undefined && "exchanges" in contact) {
     const { flattenAtExchanges } = await import("./flatten-at-exchanges.ts");
-    flatten = await flattenAtExchanges(folder, contact, halts);
+    flatten = await flattenAtExchanges(folder, { ...contact, halts }, options);
   }
   const halt = { venues: await Promise.all(halts), notLatched, peerNotHalted };
   if (grade === "halt") return halt;

@@ -86,8 +86,10 @@ function holdingLine(holding: HoldingStatus, flattened: readonly NotedPosition[]
   const outcome = flattened.find((each) => each.venue === venue && each.symbol === symbol);
   if (outcome === undefined)
     return holdingText(holding, "rests unless a halt has canceled it").replace("no stop", "no resting stop");
-  const { left, problem } = outcome;
+  const { left, problem, isUnfinished } = outcome;
   const held = `${agent} held ${qty} ${symbol} at ${venue}`;
+  if (isUnfinished === true)
+    return `${held}; a flatten has begun since and not ended, with at most ${left} left in all. It may have NO STOP at the exchange`;
   if (problem !== undefined) return `${held}; a flatten has FAILED since, with ${left} left in all: ${problem}`;
   return `${held}; a flatten has closed it since${Number(left) === 0 ? "" : `, but for dust of ${left}`}`;
 }

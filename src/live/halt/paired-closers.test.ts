@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { PairedClosers } from "./paired-closers.ts";
 
 type State = "works" | "unreachable" | "without prices" | "half sold";
@@ -35,4 +35,17 @@ describe.each([
     await Promise.all(reached.map((market) => paired.close(market, closers[market])));
     expect(closers.map(({ leftLots }) => leftLots)).toEqual(left.map((lots) => (lots === 0 ? 0 : sign * lots)));
   });
+});
+
+test("an interruption stops the first leg, and the second still follows it", async () => {
+  const closers = [closerOf(1_000, "half sold"), closerOf(-10, "works")];
+  const spies = closers.map((closer) => vi.spyOn(closer, "close"));
+  const signal = AbortSignal.abort();
+  const paired = new PairedClosers(
+    [{ markets: [0, 1], lots: [1_000, -10] }],
+    async (market) => closers[market],
+    signal,
+  );
+  await Promise.all(closers.map((closer, market) => paired.close(market, closer)));
+  expect(spies.map(({ mock }) => mock.calls)).toEqual([[[0, signal]], [[-5, undefined]]]);
 });

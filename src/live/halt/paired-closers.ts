@@ -11,16 +11,28 @@ type Closer = Pick<PositionCloser, "close" | "isReady" | "leftLots">;
 export class PairedClosers {
   readonly #pairs: readonly JournaledPair[];
   readonly #closerOf: (market: number) => Promise<Closer | undefined>;
+  readonly #signal: AbortSignal | undefined;
   readonly #closing = new Map<number, Promise<ClosedPosition>>();
 
-  /** @param closerOf gives undefined if the market's exchange cannot be reached */
-  constructor(pairs: readonly JournaledPair[], closerOf: (market: number) => Promise<Closer | undefined>) {
+  /**
+   * @param closerOf gives undefined if the market's exchange cannot be reached
+   * @param signal stops the closing, but not that of a second leg, which must catch up with its first
+   */
+  constructor(
+    pairs: readonly JournaledPair[],
+    closerOf: (market: number) => Promise<Closer | undefined>,
+    signal?: AbortSignal,
+  ) {
     this.#pairs = pairs;
     this.#closerOf = closerOf;
+    this.#signal = signal;
   }
 
   close(market: number, closer: Closer): Promise<ClosedPosition> {
-    const closing = this.#closing.get(market) ?? this.#keptLots(market).then((keptLots) => closer.close(keptLots));
+    const isSecondLeg = this.#pairs.some(({ markets }) => markets[1] === market);
+    const signal = isSecondLeg ? undefined : this.#signal;
+    const closing =
+      this.#closing.get(market) ?? this.#keptLots(market).then((keptLots) => closer.close(keptLots, signal));
     this.#closing.set(market, closing);
     return closing;
   }

@@ -15,7 +15,7 @@ import type {
 import { ConnectorError } from "../../connectors/connector.ts";
 import { openExchange } from "../../connectors/exchanges.ts";
 import { ExchangeMarket } from "../exchange-link/exchange-market.ts";
-import { PositionCloser } from "./position-closer.ts";
+import { type CloserOptions, PositionCloser } from "./position-closer.ts";
 
 const SPEC = { name: "X", exchange: "binance", address: "http://127.0.0.1:1", instruments: [BTC] };
 /** No line connects: the test states the best prices. */
@@ -66,7 +66,8 @@ class LeftAccount {
   readonly submitStop = vi.fn<Connector["submit"]>((request) => Promise.resolve(this.rest(request)));
   readonly cancel = vi.fn<() => void>(() => {
     this.hasStop = false;
-    this.stopsPutBack = [];
+    for (const stop of this.stopsPutBack.splice(0))
+      this.orders.set(stop.clientOrderId, { ...stop, status: "canceled" });
   });
   readonly #sign: number;
   readonly #filters: Partial<InstrumentFilters>;
@@ -115,7 +116,7 @@ class LeftAccount {
     return stop;
   }
 
-  close(): ReturnType<PositionCloser["close"]> {
+  close(options: CloserOptions = {}, signal?: AbortSignal): ReturnType<PositionCloser["close"]> {
     const unfinished = this.journaledStops.map(({ distance, qtyLots }, place) => {
       const stop = { triggerTicks: 10 * (60_000 - this.#sign * distance), targetTicks: 700_000 };
       const side = this.#sign > 0 ? Side.sell : Side.buy;
@@ -135,7 +136,10 @@ class LeftAccount {
         orders: { unfinished },
       },
     };
-    return new PositionCloser(parts as unknown as ConstructorParameters<typeof PositionCloser>[0], 0).close();
+    return new PositionCloser(parts as unknown as ConstructorParameters<typeof PositionCloser>[0], 0, options).close(
+      0,
+      signal,
+    );
   }
 
   #connector(): Partial<Connector> {
@@ -151,7 +155,8 @@ class LeftAccount {
       fills: (_symbol, query) => Promise.resolve("sinceMs" in query ? this.fills : []),
       // An exchange may keep stops apart from other orders.
       order: ({ clientOrderId = "", isStop = false }) => {
-        const order = this.orders.get(clientOrderId);
+        const isResting = clientOrderId === STOP_ID && this.hasStop;
+        const order = this.orders.get(clientOrderId) ?? (isResting ? stop : undefined);
         return Promise.resolve(isStop === (clientOrderId === STOP_ID || order?.isStop === true) ? order : undefined);
       },
       holdings: () => {
@@ -393,6 +398,40 @@ describe.each([
       expect(restingIn(account)).toEqual(stops);
     },
   );
+
+  test("tells of its progress, and puts the stop back when it is interrupted", async () => {
+    const account = thinAccount();
+    account.depthLots = Infinity;
+    const interrupt = new AbortController();
+    const seen: [string, boolean][] = [];
+    const onProgress = ({ left }: { left: string }): void => {
+      if (seen.push([left, account.hasStop]) === 2) interrupt.abort();
+    };
+    const { problem } = await account.close({ onProgress }, interrupt.signal);
+    expect(problem).toBe("the flatten was interrupted. Its stop is back at the exchange");
+    expect(restingIn(account)).toEqual([stopAt(6_000, 60)]);
+    expect(seen).toEqual([
+      [qtyOf(sign * 100), true],
+      [qtyOf(sign * 60), false],
+    ]);
+  });
+
+  test("touches nothing if it is interrupted before it begins", async () => {
+    const account = thinAccount();
+    const { problem } = await account.close({}, AbortSignal.abort());
+    expect([problem, account.hasStop, account.lots]).toEqual(["the flatten was interrupted", true, sign * 600]);
+  });
+
+  test.each([
+    { keepsStopsOff: false, stops: 1, text: "Its stop is back" },
+    { keepsStopsOff: true, stops: 0, text: "It has NO STOP" },
+  ])("with stops off on purpose ($keepsStopsOff), it and a repeat without prices say: $text", async (row) => {
+    const account = thinAccount();
+    expect((await account.close(row)).problem).toContain(row.text);
+    account.best.mockReturnValue(0);
+    expect((await account.close(row)).problem).toContain(`no price to trade at. ${row.text}`);
+    expect(account.stopsPutBack).toHaveLength(row.stops);
+  });
 
   test("finds the stop of a lost answer, and sends no second one", async () => {
     const account = thinAccount();

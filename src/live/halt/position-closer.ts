@@ -3,7 +3,7 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
-import { closableUnder, hasReduceOnly } from "../../desk/model/market-rules.ts";
+import { closableUnder, hasReduceOnly, onStep } from "../../desk/model/market-rules.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import { splitOf, splitText } from "../../desk/model/share-split.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
@@ -41,6 +41,13 @@ export interface ClosedPosition {
   readonly problem?: string | undefined;
 }
 
+export interface CloserOptions {
+  /** Whether the user has canceled the stops on purpose, with `--all-orders`. */
+  readonly keepsStopsOff?: boolean | undefined;
+  /** Called before the stop is canceled or an order is sent, and after each fill that leaves lots to close. */
+  readonly onProgress?: ((position: ClosedPosition) => void) | undefined;
+}
+
 type CloserParts = TallyParts & ExchangeAccess;
 
 /** Closes what a desk holds in one market, in its absence. */
@@ -50,14 +57,17 @@ export class PositionCloser {
   readonly #listed: Listed;
   readonly #symbol: string;
   readonly #tally: PositionTally;
+  readonly #options: CloserOptions;
+  #signal: AbortSignal | undefined;
   #feed: ExchangeMarket | undefined;
   #closedLots = 0;
   #leftLots: Lots;
   #keptLots: Lots = 0;
   #isUnprotected = false;
 
-  constructor(parts: CloserParts, market: number) {
+  constructor(parts: CloserParts, market: number, options: CloserOptions = {}) {
     this.#parts = parts;
+    this.#options = options;
     this.#market = market;
     this.#listed = parts.journal.portfolio.listing.markets[market].listed;
     this.#symbol = this.#listed.instrument.symbol;
@@ -82,29 +92,49 @@ export class PositionCloser {
   }
 
   /** @param keptLots they stay, because they offset a position that cannot be closed */
-  async close(keptLots: Lots = 0): Promise<ClosedPosition> {
+  async close(keptLots: Lots = 0, signal?: AbortSignal): Promise<ClosedPosition> {
     this.#keptLots = keptLots;
-    const { spec } = this.#parts;
+    this.#signal = signal;
     const problem = await this.#close().then(
       () => undefined,
       (error: unknown) => this.#giveUp(error),
     );
     this.#feed?.end();
+    return { ...this.#position, problem };
+  }
+
+  get #position(): ClosedPosition {
     const [closed, left] = [this.#closedLots, this.#leftLots].map((lots) =>
       formatOnGrid(lots, this.#listed.instrument.lot),
     );
-    return { venue: spec.name, symbol: this.#symbol, closed, left, problem };
+    return { venue: this.#parts.spec.name, symbol: this.#symbol, closed, left };
   }
 
-  /** Protects what is left, if its stops were canceled. @returns the problem, and how the position stands */
+  /** @returns the problem, and how what is left is protected if the desk's own stop is gone */
   async #giveUp(error: unknown): Promise<string> {
     const problem = this.#parts.explain(error);
+    const cover = this.#isUnprotected ? await this.#protect(error) : this.#earlierCover;
+    return cover === undefined ? problem : `${problem}. ${COVER_TEXTS[cover]}`;
+  }
+
+  async #protect(error: unknown): Promise<Cover> {
     const rules = this.#rules;
-    if (!this.#isUnprotected || rules === undefined) return problem;
-    // A stop for lots that are gone would sell the owner's.
-    if (error instanceof UnknownFate) return `${problem}. ${COVER_TEXTS.none}`;
-    const cover = await putStopsBack(this.#parts, this.#tally, rules).catch((): Cover => "none");
-    return `${problem}. ${COVER_TEXTS[cover]}`;
+    // After an order of unknown fate, a stop might be for lots that are gone, and sell the owner's.
+    if (rules === undefined || error instanceof UnknownFate || this.#options.keepsStopsOff === true) return "none";
+    return putStopsBack(this.#parts, this.#tally, rules).catch((): Cover => "none");
+  }
+
+  /** What an earlier flatten has left in place of the desk's stops. */
+  get #earlierCover(): Cover | undefined {
+    const { lotsPutBack } = this.#tally;
+    const rules = this.#rules;
+    if (lotsPutBack === undefined || rules === undefined || this.#leftLots === 0) return undefined;
+    if (lotsPutBack === 0) return "none";
+    return lotsPutBack >= onStep(rules, Math.abs(this.#leftLots)) ? "all" : "part";
+  }
+
+  #checkNotInterrupted(): void {
+    if (this.#signal?.aborted === true) throw new Error("the flatten was interrupted");
   }
 
   get #rules(): MarketRules | undefined {
@@ -143,6 +173,8 @@ export class PositionCloser {
   async #close(): Promise<void> {
     const rules = await this.#look();
     if (this.#lotsToClose > 0) {
+      this.#checkNotInterrupted();
+      this.#options.onProgress?.(this.#position);
       // The stop stays until there is a price to trade at. It must then go first, and may fill meanwhile,
       // unless reduce-only keeps it from closing more than the desk holds.
       if (!hasReduceOnly(rules) || this.#tally.hasOthers) {
@@ -184,6 +216,7 @@ export class PositionCloser {
       const qtyLots = closableUnder(rules, this.#lotsToClose, bestTicks * tickLotUnits);
       if (qtyLots === 0) return;
       if (misses === MISSES_MAX) throw new Error(problem);
+      this.#checkNotInterrupted();
       // An exchange values a small order at its limit.
       const leastTicks = rules.exemptsReduceOnly ? 1 : Math.ceil(rules.notionalUnitsMin / qtyLots / tickLotUnits);
       const order: OutgoingOrder = {
@@ -207,6 +240,7 @@ export class PositionCloser {
       this.#closedLots += sign * filledLots;
       this.#leftLots -= sign * filledLots;
       misses = filledLots > 0 ? 0 : misses + 1;
+      if (filledLots > 0 && this.#lotsToClose > 0) this.#options.onProgress?.(this.#position);
       if (!(outcome instanceof Error)) continue;
       problem = explain(outcome);
       // The stop or the owner may have been faster.
