@@ -96,6 +96,10 @@ test("an interrupted flatten of coins puts their stop back, and the next desk ca
   await rig.other("BUY", "1", "2820");
 
   using out = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  expect(await killCommand({ grade: "flatten", scope: "agent", of: "trader-1", desk: rig.folder.path })).toBe(1);
+  expect(out.mock.calls.join("")).toContain("NOT CLOSED: only a running desk can flatten one agent");
+  expect(out.mock.calls.join(""), "only a halt is written down").not.toContain("stays in force");
+
   const statusText = () => journaledLines(journaledStatus(rig.folder)).join("\n");
   let statusMeanwhile = "";
   using log = vi.spyOn(process.stderr, "write").mockImplementation((text) => {

@@ -43,16 +43,19 @@ export function isFlat({ positions, problems }: OutsideFlatten): boolean {
   return problems.length === 0 && positions.every(({ problem }) => problem === undefined);
 }
 
+export function notClosedLine(problem: string): string {
+  return `${styled("red", "NOT CLOSED")}: ${problem}`;
+}
+
 function flattenLines(flatten: OutsideFlatten): string[] {
-  const open = styled("red", "NOT CLOSED");
   const lines = flatten.positions.map(({ venue, symbol, closed, left, problem }) => {
     const done = `${venue} ${symbol}: closed ${closed}`;
-    if (problem !== undefined) return `${done}; ${left} ${open}: ${problem}`;
+    if (problem !== undefined) return `${done}; ${left} ${notClosedLine(problem)}`;
     return Number(left) === 0 ? done : `${done}; ${left} is left as dust, too little for an order`;
   });
   return [
     ...lines,
-    ...flatten.problems.map((problem) => `${open}: ${problem}`),
+    ...flatten.problems.map(notClosedLine),
     ...(isFlat(flatten)
       ? ["the desk is flat, and none of its stops is left"]
       : ["the flatten stays in force: the desk closes the rest when it is started again"]),
