@@ -60,8 +60,13 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
         .map((line) => JSON.parse(line) as FillRow);
     const first = place.start(...live);
     await first.waitForLog("alpha trades, epoch 1");
-    // The tape is written each second.
-    await eventually(() => expect(fills().length > 0 ? Date.now() - statSync(path).mtimeMs : 0).toBeGreaterThan(1_200));
+    await eventually(() => expect(fills()).not.toEqual([]));
+    // The tape is written each second. A write that is already under way may lack the order, and the next one has it.
+    const tape = place.file(`${name}/session-1.ndjson.gz`);
+    for (let write = 0; write < 2; write++) {
+      const { size } = statSync(tape);
+      await eventually(() => expect(statSync(tape).size).toBeGreaterThan(size));
+    }
     first.child.kill("SIGKILL");
     await first.ended;
     const second = place.start(...live);
