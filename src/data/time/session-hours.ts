@@ -2,7 +2,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/bar-interval.ts";
 import { clockMsOf, clockOf, clockText, daysSinceMonday } from "../../core/trading-days.ts";
 import type { SessionHours } from "../bar-types.ts";
 import { type Block, RowSlot } from "../series/row-spool.ts";
-import { calendarOf, EVENING_MS, SUNDAY, usualClockOf } from "./time-zones.ts";
+import { calendarOf, EVENING_MS, SATURDAY, SUNDAY, usualClockOf } from "./time-zones.ts";
 
 /** A shorter pause is a break within a session. */
 const NIGHT_MS = 6 * HOUR_MS;
@@ -10,7 +10,6 @@ const NIGHT_MS = 6 * HOUR_MS;
 const LUNCH_MS = 30 * MINUTE_MS;
 /** The first trade may come a little after the opening. */
 const LEEWAY_MS = 5 * MINUTE_MS;
-const SATURDAY = 5;
 const FRIDAY = 4;
 
 interface Market {
